@@ -1,5 +1,6 @@
 package io.tamada.agent.demo;
 
+import io.tamada.agent.settings.NewCluster;
 import java.nio.file.Path;
 
 /// The configuration of one node of the demo: a Patroni YAML file, written to be read.
@@ -14,6 +15,7 @@ record NodeYaml(
         DemoSecrets secrets) {
 
     String render() {
+        NewCluster times = new NewCluster(NewCluster.USUAL_TTL, NewCluster.Synchronous.OFF);
         return """
         # One node of the demo. Patroni's own format: see its documentation for every key.
 
@@ -36,9 +38,9 @@ record NodeYaml(
           dcs:
             # The leader must renew its lease within ttl seconds, or another node takes over. A dead
             # node is noticed after this time at the latest; a dead PostgreSQL at once.
-            ttl: 5
-            loop_wait: 1
-            retry_timeout: 2
+            ttl: %11$d
+            loop_wait: %12$d
+            retry_timeout: %13$d
             # A standby further behind than this many bytes does not take over: with asynchronous
             # replication this bounds what a failover can lose.
             maximum_lag_on_failover: 1048576
@@ -102,6 +104,9 @@ record NodeYaml(
                         postgresBin,
                         secrets.superuser(),
                         secrets.replication(),
-                        secrets.rewind());
+                        secrets.rewind(),
+                        times.ttl(),
+                        times.loopWait(),
+                        times.retryTimeout());
     }
 }

@@ -113,8 +113,7 @@ final class EtcdArguments {
         return url(scheme(), isLoopback(host) ? host : any, self.etcdPeerPort());
     }
 
-    /// With certificates on all addresses but the loopback one, which is plain: whoever is on this
-    /// machine, or in this container, can use etcdctl as it comes.
+    /// In a container the loopback address is plain, so that etcdctl works there as it comes.
     List<String> clientListeners(NodeAddress self, List<String> own) {
         int port = self.etcdClientPort();
         if (isLoopback(self.host())) {
@@ -127,7 +126,7 @@ final class EtcdArguments {
         for (String address : own) {
             listeners.add(url("https", address, port));
         }
-        listeners.add(url("http", "127.0.0.1", port));
+        listeners.add(url(settings.trustsLoopback() ? "http" : "https", "127.0.0.1", port));
         return listeners;
     }
 

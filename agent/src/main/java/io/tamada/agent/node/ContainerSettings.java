@@ -1,5 +1,6 @@
 package io.tamada.agent.node;
 
+import io.tamada.agent.settings.NewCluster;
 import io.tamada.agent.settings.Secret;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -16,15 +17,7 @@ record ContainerSettings(
         Logins logins,
         Path configuration,
         Path sockets,
-        Synchronous synchronous) {
+        NewCluster cluster) {
 
     record Logins(Secret superuser, Secret replication, String apiUser, Secret apiPassword) {}
-
-    /// Whom commits wait for.
-    enum Synchronous {
-        OFF,
-        ON,
-        STRICT,
-        QUORUM
-    }
 }

@@ -2,12 +2,13 @@ package io.tamada.agent.node;
 
 import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.node.ContainerSettings.Logins;
-import io.tamada.agent.node.ContainerSettings.Synchronous;
 import io.tamada.agent.node.NodeSettings.Etcd;
 import io.tamada.agent.node.NodeSettings.Places;
 import io.tamada.agent.node.NodeSettings.Ports;
 import io.tamada.agent.node.NodeSettings.Proxy;
 import io.tamada.agent.node.NodeSettings.Sources;
+import io.tamada.agent.settings.NewCluster;
+import io.tamada.agent.settings.NewCluster.Synchronous;
 import io.tamada.agent.settings.Secret;
 import io.tamada.core.membership.MembershipSettings;
 import io.tamada.core.membership.MembershipSettings.Founding;
@@ -76,6 +77,7 @@ final class NodeEnvironment {
         }
         Passwords passwords = passwords();
         Secret cluster = clusterSecret(passwords);
+        Sources sources = sources();
         return new ContainerSettings(
                 new NodeSettings(
                         application == null ? "myapp-postgres" : application,
@@ -85,7 +87,7 @@ final class NodeEnvironment {
                                 : Objects.requireNonNullElse(host("LISTEN_ADDRESS"), "*"),
                         ports,
                         cluster,
-                        sources(),
+                        sources,
                         etcd,
                         places(),
                         proxy,
@@ -94,6 +96,20 @@ final class NodeEnvironment {
                 logins(passwords, cluster),
                 variables.path("PATRONI_CONFIG_FILE", "/etc/patroni/patroni.yml"),
                 variables.path("POSTGRES_SOCKETS", "/var/run/postgresql"),
+                newCluster(sources, etcd));
+    }
+
+    /// The platform behind the usual location API spreads its nodes over the world.
+    private NewCluster newCluster(Sources sources, Etcd etcd) {
+        boolean farApart = !etcd.isExternal() && sources.apis().contains(URI.create(USUAL_API));
+        return new NewCluster(
+                (int)
+                        variables.number(
+                                "CLUSTER_TTL",
+                                farApart ? NewCluster.FAR_APART_TTL : NewCluster.USUAL_TTL,
+                                NewCluster.SHORTEST_TTL,
+                                NewCluster.LONGEST_TTL,
+                                "the seconds after which a dead leader is replaced"),
                 switch (variables.choice(
                         "SYNCHRONOUS_MODE", "false", "false", "true", "strict", "quorum")) {
                     case "true" -> Synchronous.ON;

@@ -36,7 +36,7 @@ final class PatroniFile {
         file.put("name", name.value());
         file.put("restapi", restApi(settings, host));
         file.put("etcd3", store.section());
-        file.put("bootstrap", bootstrap(settings));
+        file.put("bootstrap", settings.cluster().bootstrap());
         file.put("postgresql", postgresql(settings, host, user));
         return HEAD + YamlText.block(file);
     }
@@ -54,38 +54,6 @@ final class PatroniFile {
                         settings.logins().apiUser(),
                         "password",
                         settings.logins().apiPassword().reveal()));
-    }
-
-    /// Read by the node that creates the cluster, and kept in etcd from then on.
-    private static Map<String, Object> bootstrap(ContainerSettings settings) {
-        Map<String, Object> dynamic = new LinkedHashMap<>();
-        // A dead node is noticed when its lease ends; everything else is an event.
-        dynamic.put("ttl", 20);
-        dynamic.put("loop_wait", 5);
-        dynamic.put("retry_timeout", 5);
-        dynamic.put("maximum_lag_on_failover", 1_048_576);
-        dynamic.put("check_timeline", true);
-        dynamic.put("failsafe_mode", true);
-        switch (settings.synchronous()) {
-            case OFF -> {}
-            case ON -> dynamic.put("synchronous_mode", true);
-            case STRICT -> {
-                dynamic.put("synchronous_mode", true);
-                dynamic.put("synchronous_mode_strict", true);
-            }
-            case QUORUM -> dynamic.put("synchronous_mode", "quorum");
-        }
-        dynamic.put(
-                "postgresql",
-                Map.of(
-                        "use_pg_rewind",
-                        true,
-                        "use_slots",
-                        true,
-                        "parameters",
-                        Map.of("wal_log_hints", "on", "password_encryption", "scram-sha-256")));
-        return Map.of(
-                "dcs", dynamic, "initdb", List.of(Map.of("encoding", "UTF8"), "data-checksums"));
     }
 
     private static Map<String, Object> postgresql(

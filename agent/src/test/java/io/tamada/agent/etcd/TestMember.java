@@ -54,7 +54,8 @@ final class TestMember implements AutoCloseable {
                         id,
                         "test",
                         Duration.ofMillis(100),
-                        Duration.ofSeconds(1));
+                        Duration.ofSeconds(1),
+                        true);
         etcd = new SupervisedEtcd(settings, certificates, connection.cluster()).start();
     }
 

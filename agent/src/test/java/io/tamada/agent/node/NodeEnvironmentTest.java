@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.NewCluster;
 import io.tamada.agent.settings.SettingsReader;
 import io.tamada.agent.settings.SettingsResult;
 import io.tamada.core.member.MemberName;
@@ -196,5 +197,22 @@ class NodeEnvironmentTest {
                 .isEqualTo(settings.logins().superuser());
         assertThat(agent.rest().authentication()).isNotNull();
         assertThat(agent.bootstrap().dynamic()).containsEntry("synchronous_mode", "quorum");
+    }
+
+    @Test
+    void nodesThatMayBeFarApartBeginWithLongerTimes() {
+        assertThat(times(with("LOCATIONS", "a,b,c"))).containsExactly(5, 1, 2);
+        assertThat(times(with("ETCD_HOSTS", "a"))).containsExactly(5, 1, 2);
+        assertThat(times(LEAST)).containsExactly(20, 5, 5);
+        assertThat(times(with("CLUSTER_TTL", "10"))).containsExactly(10, 2, 4);
+        assertThat(errors(with("CLUSTER_TTL", "2")))
+                .singleElement()
+                .asString()
+                .contains("CLUSTER_TTL");
+    }
+
+    private static List<Integer> times(Map<String, String> environment) {
+        NewCluster cluster = loaded(environment).cluster();
+        return List.of(cluster.ttl(), cluster.loopWait(), cluster.retryTimeout());
     }
 }

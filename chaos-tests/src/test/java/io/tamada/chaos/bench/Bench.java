@@ -4,6 +4,7 @@ import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.ClusterPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -18,7 +19,8 @@ public final class Bench {
 
     private static final String USAGE =
             "usage: bench [--rounds N] [--times TTL,LOOP_WAIT,RETRY_TIMEOUT]"
-                    + " [--only tamada|patroni]";
+                    + " [--only tamada|patroni]\n"
+                    + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
     private record Options(int rounds, int ttl, int loopWait, int retryTimeout, String only) {
 
@@ -63,6 +65,13 @@ public final class Bench {
 
     /// @throws IllegalArgumentException when the arguments are wrong.
     static void run(String... arguments) {
+        if (arguments.length == 4 && arguments[0].equals("--whole-nodes")) {
+            ShortTimes.run(
+                    Integer.parseInt(arguments[1]),
+                    Duration.ofMinutes(Long.parseLong(arguments[2])),
+                    Integer.parseInt(arguments[3]));
+            return;
+        }
         Options options = Options.parse(arguments);
         List<AgentProgram> programs = new ArrayList<>();
         if (!options.only.equals("patroni")) {
@@ -125,7 +134,7 @@ public final class Bench {
         }
     }
 
-    private static double median(List<Double> values) {
+    static double median(List<Double> values) {
         List<Double> sorted = new ArrayList<>(values);
         Collections.sort(sorted);
         int middle = sorted.size() / 2;

@@ -87,6 +87,14 @@ public final class Processes {
         throw new AssertionError("no " + part + " of " + dataDirectory);
     }
 
+    /// Every process whose command line contains the text.
+    static List<Long> withArgument(String text) {
+        return ProcessHandle.allProcesses()
+                .map(ProcessHandle::pid)
+                .filter(pid -> title(pid).contains(text))
+                .toList();
+    }
+
     /// What ps shows; empty when the process is gone.
     public static String title(long pid) {
         try {

@@ -20,6 +20,10 @@ public final class Sql {
 
     /// Nothing on it waits longer than `timeoutSeconds`; zero is for ever.
     public static Connection connect(int port, int timeoutSeconds) throws SQLException {
+        return connect("127.0.0.1", port, timeoutSeconds);
+    }
+
+    static Connection connect(String host, int port, int timeoutSeconds) throws SQLException {
         Properties how = new Properties();
         how.setProperty("user", "postgres");
         how.setProperty("password", PASSWORD);
@@ -30,7 +34,7 @@ public final class Sql {
         how.setProperty("gssEncMode", "disable");
         how.setProperty("ApplicationName", "ledger");
         return DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:" + port + "/postgres", how);
+                "jdbc:postgresql://" + host + ":" + port + "/postgres", how);
     }
 
     /// With no more patience and no less than a client has that was told of no timeout.
