@@ -68,6 +68,7 @@ public final class Wiring {
     private final AgentJournal journal;
     private final LateControlStore control = new LateControlStore();
     private final RestServer rest;
+    private final Succession succession;
     private volatile AgentSettings startedWith;
     private volatile boolean stopping;
     private volatile @Nullable HaLoop loop;
@@ -110,10 +111,12 @@ public final class Wiring {
                 new ClusterRecordFile(
                         beside, data, settings.scope(), settings.name(), shared.waker::wake);
         this.rest = AgentApi.server(shared, postgres, journal, control, this::readAgain, node);
+        this.succession = new Succession(shared, data);
     }
 
     private int run() {
         Signals.onReload(this::reload);
+        Signals.onRestart(succession::ask);
         manager.ready();
         // A whole node does not know yet where it will be, and its name is its own.
         String taken = node == null ? StartCheck.whyAddressTaken(settings) : null;
@@ -128,7 +131,9 @@ public final class Wiring {
         }
         // Until here there is nothing to end in order.
         Signals.onStop(this::stop);
-        if (rest.start() instanceof RestServer.Started.Refused(String reason)) {
+        if (succession.hasStandIn()) {
+            succession.relieveStandIn(rest);
+        } else if (rest.start() instanceof RestServer.Started.Refused(String reason)) {
             LOG.error("{}", reason);
             return REFUSED;
         }
@@ -242,7 +247,9 @@ public final class Wiring {
         fences.start();
         try {
             Action.Exit exit = new LoopThread(turns, shared.waker, () -> endBy(name)).run();
-            if (exit.code() != 0) {
+            if (exit.code() == Succession.EXIT_CODE) {
+                LOG.info("{}", exit.reason());
+            } else if (exit.code() != 0) {
                 Critical.say(Wiring.class, exit.reason());
             }
             return exit.code();
@@ -274,9 +281,12 @@ public final class Wiring {
                 shared.waker::wake);
     }
 
-    private static Action.@Nullable Exit endBy(NameCheck name) {
+    private Action.@Nullable Exit endBy(NameCheck name) {
         String taken = name.taken();
-        return taken == null ? null : new Action.Exit(REFUSED, taken);
+        if (taken != null) {
+            return new Action.Exit(REFUSED, taken);
+        }
+        return stopping ? null : succession.afterTurn();
     }
 
     // --- what comes at any time ---

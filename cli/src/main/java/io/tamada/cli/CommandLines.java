@@ -17,6 +17,7 @@ import io.tamada.cli.locationapi.LocationApiCommand;
 import io.tamada.cli.node.LeaveCommand;
 import io.tamada.cli.node.NodeCommand;
 import io.tamada.cli.node.RecoverEtcdCommand;
+import io.tamada.cli.node.RestartAgentCommand;
 import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.query.QueryCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
@@ -74,6 +75,7 @@ public final class CommandLines {
                 PauseCommand.On.class,
                 PauseCommand.Off.class,
                 RestartCommand.class,
+                RestartAgentCommand.class,
                 ReloadCommand.class,
                 ReinitCommand.class,
                 GenerateCompletionCommand.class,
@@ -135,5 +137,20 @@ public final class CommandLines {
             return CommandLine.ExitCode.USAGE;
         }
         return line.execute(arguments);
+    }
+
+    /// The help of every command under a heading of its own; the manual page is made of it.
+    static String helpPages() {
+        StringBuilder pages = new StringBuilder();
+        all().getSubcommands()
+                .forEach(
+                        (name, command) ->
+                                pages.append(
+                                        "## "
+                                                + name
+                                                + "\n"
+                                                + command.getUsageMessage(
+                                                        CommandLine.Help.Ansi.OFF)));
+        return pages.toString();
     }
 }

@@ -27,6 +27,10 @@ public final class Main {
         if (arguments.length == 1 && arguments[0].equals("node")) {
             return NodeProcess.run(System.getenv());
         }
+        if (arguments.length == 1 && arguments[0].equals("help-pages")) {
+            System.out.print(CommandLines.helpPages());
+            return 0;
+        }
         return CommandLines.run(arguments);
     }
 }

@@ -1,9 +1,10 @@
 package io.tamada.postgres;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Looks at a server that no agent runs yet, to write down how it is configured.
@@ -41,6 +41,25 @@ public final class RunningServer {
                     + ALWAYS
                     + ")";
 
+    /// Asks for [Facts] as one JSON object. Objects that users have made have oids from 16384 on.
+    public static final String FACTS =
+            """
+            SELECT json_build_object(
+              'settings', (SELECT json_object_agg(name, value) FROM (%s) AS s (name, value)),
+              'programs', (SELECT setting FROM pg_config WHERE name = 'BINDIR'),
+              'checksums', current_setting('data_checksums') = 'on',
+              'replicationRole', (SELECT min(rolname::text) FROM pg_roles
+                                  WHERE rolreplication AND rolcanlogin AND NOT rolsuper),
+              'hba', pg_read_file(current_setting('hba_file')),
+              'ident', pg_read_file(current_setting('ident_file')),
+              'slots', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE NOT temporary),
+              'standby', pg_is_in_recovery(),
+              'used', (SELECT max(oid) >= 16384 FROM (
+                         SELECT oid FROM pg_database UNION ALL SELECT oid FROM pg_roles
+                         UNION ALL SELECT oid FROM pg_class UNION ALL SELECT oid FROM pg_proc) AS o))
+            """
+                    .formatted(SETTINGS);
+
     private RunningServer() {}
 
     /// What came of a look.
@@ -55,13 +74,18 @@ public final class RunningServer {
     ///     none.
     /// @param hba the text of `pg_hba.conf`.
     /// @param ident the text of `pg_ident.conf`.
+    /// @param slots names of its replication slots.
+    /// @param used whether somebody has made a database, a role, a table or a function.
     public record Facts(
             SortedMap<String, String> settings,
             String programs,
             boolean checksums,
             @Nullable String replicationRole,
             String hba,
-            String ident)
+            String ident,
+            List<String> slots,
+            boolean standby,
+            boolean used)
             implements Answer {}
 
     /// @param words of a connection string: host (a name, or a socket's directory), port, user,
@@ -71,24 +95,8 @@ public final class RunningServer {
             if (!"on".equals(one(connection, "SHOW is_superuser"))) {
                 return new Answer.Failed("The provided user does not have superuser privilege");
             }
-            SortedMap<String, String> settings = new TreeMap<>();
-            try (Statement statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery(SETTINGS)) {
-                while (rows.next()) {
-                    settings.put(rows.getString(1), rows.getString(2));
-                }
-            }
-            return new Facts(
-                    settings,
-                    text(one(connection, "SELECT setting FROM pg_config WHERE name = 'BINDIR'")),
-                    "on".equals(one(connection, "SHOW data_checksums")),
-                    one(
-                            connection,
-                            "SELECT rolname FROM pg_catalog.pg_roles WHERE rolreplication"
-                                    + " AND rolcanlogin AND NOT rolsuper ORDER BY rolname LIMIT 1"),
-                    file(connection, settings.get("hba_file")),
-                    file(connection, settings.get("ident_file")));
-        } catch (SQLException failed) {
+            return facts(text(one(connection, FACTS)));
+        } catch (SQLException | JsonProcessingException failed) {
             return new Answer.Failed(String.valueOf(failed.getMessage()));
         }
     }
@@ -119,14 +127,9 @@ public final class RunningServer {
                 properties);
     }
 
-    private static String file(Connection connection, @Nullable String path) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement("SELECT pg_catalog.pg_read_file(?)")) {
-            statement.setString(1, path);
-            try (ResultSet rows = statement.executeQuery()) {
-                return rows.next() ? text(rows.getString(1)) : "";
-            }
-        }
+    /// @param json the answer to [#FACTS].
+    public static Facts facts(String json) throws JsonProcessingException {
+        return new ObjectMapper().readValue(json, Facts.class);
     }
 
     private static @Nullable String one(Connection connection, String query) throws SQLException {

@@ -60,13 +60,22 @@ public final class RestServer {
     }
 
     /// Binds the listen addresses and begins to answer.
-    public synchronized Started start() {
+    public Started start() {
+        return start(/* sharesPort= */ false);
+    }
+
+    /// The same, while a stand-in of the same user still answers there.
+    public Started startBesideStandIn() {
+        return start(/* sharesPort= */ true);
+    }
+
+    private synchronized Started start(boolean sharesPort) {
         if (server != null) {
             throw new IllegalStateException("the API server was started already");
         }
         HttpServer starting;
         try {
-            starting = HttpServer.of(settings, limits, api, failsafe, control);
+            starting = HttpServer.of(settings, limits, api, failsafe, control, sharesPort);
         } catch (TlsFileException unusable) {
             return new Started.Refused("restapi: " + unusable.getMessage());
         }

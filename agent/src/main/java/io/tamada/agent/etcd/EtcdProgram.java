@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The program `etcd`, and which version it is.
 ///
 /// @param minor of version 3.
-record EtcdProgram(Path path, int minor, int patch) {
+public record EtcdProgram(Path path, int minor, int patch) {
 
     static final Pattern VERSION = Pattern.compile("\\b3\\.(\\d{1,4})\\.(\\d{1,4})");
 
@@ -23,7 +23,8 @@ record EtcdProgram(Path path, int minor, int patch) {
     private static final String SAID = "etcd Version: ";
 
     /// @throws IOException with a sentence for people, when there is none that can be used.
-    static EtcdProgram find(@Nullable String searchPath) throws IOException, InterruptedException {
+    public static EtcdProgram find(@Nullable String searchPath)
+            throws IOException, InterruptedException {
         String directories = searchPath == null ? "" : searchPath + ":";
         for (String directory : (directories + "/usr/bin:/usr/local/bin").split(":", -1)) {
             Path program = Path.of(directory, "etcd");

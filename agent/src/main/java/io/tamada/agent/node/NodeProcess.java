@@ -9,6 +9,7 @@ import io.tamada.agent.run.Signals;
 import io.tamada.agent.run.Systemd;
 import io.tamada.agent.run.UncaughtFailure;
 import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.agent.settings.SettingsResult;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
@@ -97,7 +98,7 @@ public final class NodeProcess {
 
     static NodeCertificates certificates(NodeSettings settings, Signatures signatures) {
         return new NodeCertificates(
-                settings.places().volume().resolve("tls"),
+                new NodeDirectory(settings.places().volume()).tls(),
                 new ClusterSecret(settings.secret().reveal(), settings.application(), signatures),
                 InstantSource.system());
     }

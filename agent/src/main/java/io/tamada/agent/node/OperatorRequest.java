@@ -1,5 +1,7 @@
 package io.tamada.agent.node;
 
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.os.FileFailure;
 import java.io.IOException;
@@ -36,11 +38,19 @@ public final class OperatorRequest {
         this.file = file;
     }
 
-    /// For commands that run beside the node: the volume that its environment names. When no node
-    /// has ever lived there that is said, and null returned.
-    public static @Nullable Path volumeHere() {
-        Path data = Path.of(System.getenv().getOrDefault("PGDATA", NodeEnvironment.USUAL_DATA));
-        Path volume = NodeEnvironment.volume(data);
+    /// For commands that run beside the node: where it keeps its own files. When no node has ever
+    /// lived there that is said, and null returned.
+    ///
+    /// @param agent counts where it has the section `tamada.node`, and otherwise the environment.
+    public static @Nullable Path volumeHere(@Nullable AgentSettings agent) {
+        Path volume =
+                agent != null && agent.tamada().node() != null
+                        ? NodeDirectory.of(agent.postgresql().dataDirectory()).path()
+                        : NodeEnvironment.volume(
+                                Path.of(
+                                        System.getenv()
+                                                .getOrDefault(
+                                                        "PGDATA", NodeEnvironment.USUAL_DATA)));
         if (Files.exists(volume.resolve(VolumeFiles.IDENTITY))) {
             return volume;
         }

@@ -7,11 +7,11 @@ import java.net.SocketException;
 import java.util.Comparator;
 
 /// The best guess at where others reach this machine, until the node has met itself.
-final class OwnHost {
+public final class OwnHost {
 
     private OwnHost() {}
 
-    static String guess() {
+    public static String guess() {
         try {
             return NetworkInterface.networkInterfaces()
                     .filter(OwnHost::isUp)

@@ -14,7 +14,7 @@ public final class Programs {
     private Programs() {}
 
     /// The directory that the settings name, else the first of PATH that has a `postgres`, else
-    /// the newest of those that Debian's packages install. Null when there is none.
+    /// the newest of those that packages install. Null when there is none.
     public static @Nullable Path directory(@Nullable Path configured, @Nullable String path) {
         if (configured != null) {
             return hasPostgres(configured) ? configured : null;
@@ -45,11 +45,16 @@ public final class Programs {
     }
 
     private static @Nullable Path newestPackaged() {
+        Path debian = newest(PACKAGED, "");
+        return debian != null ? debian : newest(Path.of("/usr"), "pgsql-");
+    }
+
+    private static @Nullable Path newest(Path parent, String prefix) {
         Path newest = null;
         int newestMajor = 0;
-        try (DirectoryStream<Path> versions = Files.newDirectoryStream(PACKAGED, "[0-9]*")) {
+        try (DirectoryStream<Path> versions = Files.newDirectoryStream(parent, prefix + "[0-9]*")) {
             for (Path version : versions) {
-                String name = String.valueOf(version.getFileName());
+                String name = String.valueOf(version.getFileName()).substring(prefix.length());
                 Path bin = version.resolve("bin");
                 if (name.matches("\\d{1,3}")
                         && Integer.parseInt(name) > newestMajor

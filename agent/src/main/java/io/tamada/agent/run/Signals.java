@@ -23,6 +23,11 @@ public final class Signals {
         handle("HUP", reload);
     }
 
+    /// SIGUSR1.
+    public static void onRestart(Runnable endForSuccessor) {
+        handle("USR1", endForSuccessor);
+    }
+
     private static void handle(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");

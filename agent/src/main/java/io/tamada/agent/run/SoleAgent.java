@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,36 @@ public final class SoleAgent {
     private static @Nullable FileLock held;
 
     private SoleAgent() {}
+
+    /// The agent that runs on a data directory, by the kernel's list of locks; null for none.
+    public static @Nullable ProcessHandle find(Path stateDirectory) throws IOException {
+        Path file = stateDirectory.resolve(FILE);
+        if (Files.notExists(file)) {
+            return null;
+        }
+        String inode = ":" + Files.getAttribute(file, "unix:ino");
+        long device = (Long) Files.getAttribute(file, "unix:dev");
+        String exactly =
+                "%02x:%02x%s"
+                        .formatted(
+                                (device >> 8) & 0xfff,
+                                (device & 0xff) | ((device >> 12) & 0xfff00),
+                                inode);
+        List<Long> alike = new ArrayList<>();
+        for (String line : Files.readAllLines(Path.of("/proc/locks"))) {
+            // 1: POSIX  ADVISORY  WRITE 4711 fe:00:131077 0 EOF
+            String[] words = line.split(" +", -1);
+            if (words[1].equals("POSIX") && words[5].endsWith(inode)) {
+                long pid = Long.parseLong(words[4]);
+                if (words[5].equals(exactly)) {
+                    return ProcessHandle.of(pid).orElse(null);
+                }
+                alike.add(pid);
+            }
+        }
+        // Btrfs and overlays name another device there than they show for the file.
+        return alike.size() == 1 ? ProcessHandle.of(alike.getFirst()).orElse(null) : null;
+    }
 
     /// Null when this is the only agent, and when the disk does not let that be found out.
     public static synchronized @Nullable String whyNot(Path dataDirectory, Path stateDirectory) {

@@ -15,6 +15,11 @@ public record NodeDirectory(Path path) {
         return path.resolve("begin");
     }
 
+    /// Where the node's certificates are.
+    public Path tls() {
+        return path.resolve("tls");
+    }
+
     /// The section `etcd3` as it is now, for files that have none.
     public Path etcdSection() {
         return path.resolve("etcd3.yml");

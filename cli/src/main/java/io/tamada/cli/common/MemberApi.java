@@ -1,6 +1,8 @@
 package io.tamada.cli.common;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.run.SettingsMapping;
+import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.core.member.Member;
 import io.tamada.rest.RestSettings;
@@ -113,6 +115,11 @@ public final class MemberApi {
             throw new StoreOptions.Failure(
                     ExitCodes.BAD_CONFIGURATION, "ctl: " + unusable.getMessage());
         }
+    }
+
+    /// The member whose file this is.
+    public static Member of(AgentSettings agent) {
+        return Member.at(agent.name(), SettingsMapping.profile(agent, "").apiUrl());
     }
 
     /// Asks for a document, which is there at once.

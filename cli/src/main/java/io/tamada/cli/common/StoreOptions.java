@@ -146,6 +146,19 @@ public final class StoreOptions {
         return agentFile() instanceof SettingsResult.Loaded(var loaded, _) ? loaded : null;
     }
 
+    /// The same, for commands that act on the agent of this machine.
+    public AgentSettings requireAgent() throws Failure {
+        return switch (agentFile()) {
+            case SettingsResult.Loaded(var loaded, _) -> loaded;
+            case SettingsResult.Refused(var errors, _) ->
+                    throw new Failure(ExitCodes.BAD_CONFIGURATION, String.join("\n", errors));
+            case null ->
+                    throw new Failure(
+                            ExitCodes.BAD_CONFIGURATION,
+                            "found no agent's configuration, expected -c FILE");
+        };
+    }
+
     private @Nullable Path place() {
         if (file != null) {
             return file;

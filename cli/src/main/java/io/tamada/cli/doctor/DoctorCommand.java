@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.SettingsResult;
 import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.DistributionServers;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
@@ -59,6 +60,13 @@ public final class DoctorCommand extends StoreCommand {
         if (read instanceof SettingsResult.Loaded(AgentSettings loaded, _)) {
             agent = loaded;
             node.certificates(loaded, Instant.now());
+            for (Path start :
+                    DistributionServers.inTheWay(DistributionServers.USUAL, loaded.postgresql())) {
+                diagnosis.warn(
+                        "second server",
+                        "the unit postgresql starts one on the same port or data at boot",
+                        "echo manual >" + start);
+            }
         }
         node.etcd(settings.etcd3());
         node.votes(EtcdVotes.read(settings));

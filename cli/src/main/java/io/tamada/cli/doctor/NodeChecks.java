@@ -124,6 +124,10 @@ final class NodeChecks {
     }
 
     private void silent(String about, String reason) {
+        if (reason.contains("not supported for learner")) {
+            diagnosis.ok(about, "a learner, which has no vote yet");
+            return;
+        }
         diagnosis.fail(
                 about,
                 "does not answer: " + reason,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The certificate that a server shows to whoever connects: a renewed file is of no use before it
 /// is read.
-final class ServedCertificate {
+public final class ServedCertificate {
 
     private static final int PATIENCE_MILLIS = (int) Duration.ofSeconds(3).toMillis();
 
@@ -35,7 +35,8 @@ final class ServedCertificate {
     ///
     /// @param isPostgres whether the connection begins with PostgreSQL's request.
     /// @throws IOException when nobody can be reached there.
-    static List<X509Certificate> chain(HostPort server, boolean isPostgres) throws IOException {
+    public static List<X509Certificate> chain(HostPort server, boolean isPostgres)
+            throws IOException {
         AtomicReference<X509Certificate @Nullable []> shown = new AtomicReference<>();
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(server.host(), server.port()), PATIENCE_MILLIS);

@@ -1,27 +1,31 @@
 package io.tamada.cli.node;
 
 import io.tamada.agent.node.OperatorRequest;
+import io.tamada.cli.common.StoreOptions;
 import io.tamada.postgres.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
-/// Tells the node whose container this is to leave its cluster for good.
+/// Tells the node of this machine or container to leave its cluster for good.
 @Command(
         name = "leave",
         description =
                 "Take this node out of its cluster for good: it hands over, the others forget it, and"
-                        + " it ends. Run it inside the node's container.",
+                        + " it ends. Run it on the node.",
         footer = {"", "Example: docker exec NODE tamada leave"})
 public final class LeaveCommand implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
+    @Mixin private StoreOptions options = new StoreOptions();
+
     @Override
     public Integer call() throws InterruptedException {
-        Path volume = OperatorRequest.volumeHere();
+        Path volume = OperatorRequest.volumeHere(options.agent());
         if (volume == null) {
             return 2;
         }

@@ -1,6 +1,7 @@
 package io.tamada.cli.node;
 
 import io.tamada.agent.node.OperatorRequest;
+import io.tamada.cli.common.StoreOptions;
 import io.tamada.postgres.os.FileFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The way out when most of the nodes that vote in etcd are lost for good.
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "recover-etcd",
         description =
                 "Go on with this node's etcd member alone, when a majority of the voters is lost for"
-                        + " good. Run it inside the container of one node that is left. Nodes that are"
+                        + " good. Run it on one node that is left. Nodes that are"
                         + " only cut off have to be stopped first: they would be a second cluster.",
         footer = {"", "Example: docker exec --interactive --tty NODE tamada recover-etcd"})
 public final class RecoverEtcdCommand implements Callable<Integer> {
@@ -29,9 +31,11 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
                             + " with this one, or know more.")
     private boolean force;
 
+    @Mixin private StoreOptions options = new StoreOptions();
+
     @Override
     public Integer call() throws InterruptedException, IOException {
-        Path volume = OperatorRequest.volumeHere();
+        Path volume = OperatorRequest.volumeHere(options.agent());
         if (volume == null) {
             return 2;
         }

@@ -55,6 +55,7 @@ final class FromPatroni {
         }
         AgentSettings settings = settings(source, variables);
         write(source, service, force, settings, patroni.unit(), variables);
+        service.installUnit(out);
         showOrder(source, variables, settings, patroni.unit(), service);
     }
 
@@ -87,7 +88,7 @@ final class FromPatroni {
                     file + ": found a directory, expected the name of a file to write");
         }
         boolean isThere = Files.exists(file) && Arrays.equals(content, Files.readAllBytes(file));
-        UnixUser user = user(settings.postgresql().dataDirectory());
+        UnixUser user = NodeFile.ownerOf(settings.postgresql().dataDirectory());
         if (!isThere) {
             NodeFile.refuseToReplace(file, force);
             NodeFile.write(file, content, user);
@@ -109,12 +110,10 @@ final class FromPatroni {
                             + " sets, "
                             + String.join(", ", variables.keySet()));
         }
+        service.runAs(user);
         String more = unitSettings(service, settings, user, !variables.isEmpty());
         if (service.unit() != null && !more.isEmpty()) {
-            Path place =
-                    Path.of("/etc/systemd/system", service.unit() + ".service.d", "patroni.conf");
-            Files.createDirectories(place.getParent());
-            Files.writeString(place, "# As " + unit + " had it.\n[Service]\n" + more);
+            Path place = service.dropIn("patroni", more);
             out.accept(place + ": the same for " + service.unit());
         }
     }
@@ -130,26 +129,12 @@ final class FromPatroni {
             text.append("EnvironmentFile=").append(service.environment()).append('\n');
         }
         String name = user == null ? USUAL_USER : user.name();
-        if (!name.equals(USUAL_USER)) {
-            text.append("User=").append(name).append("\nGroup=\n");
-        }
         if (settings.watchdog().mode() == Mode.REQUIRED) {
             text.append(
                     "ExecStartPre=+/bin/chown %s %s%n"
                             .formatted(name, settings.watchdog().device()));
         }
         return text.toString();
-    }
-
-    /// The owner of the data, whom the agent runs as; null when this is not root, who could give
-    /// the file to somebody.
-    private static @Nullable UnixUser user(Path data) throws IOException {
-        if (!"root".equals(System.getProperty("user.name"))) {
-            return null;
-        }
-        return Files.exists(data)
-                ? UnixUser.byId((Integer) Files.getAttribute(data, "unix:uid"))
-                : UnixUser.byName(USUAL_USER);
     }
 
     private void showOrder(

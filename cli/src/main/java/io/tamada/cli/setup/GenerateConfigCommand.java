@@ -126,7 +126,7 @@ public final class GenerateConfigCommand extends OperatorCommand {
         return word.toString();
     }
 
-    private static String hostName() {
+    static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException nameless) {

@@ -27,7 +27,7 @@ final class GeneratedConfig {
                     "hba_file",
                     "ident_file");
 
-    private static final List<String> HBA_TYPES =
+    static final List<String> HBA_TYPES =
             List.of(
                     "local",
                     "host",
@@ -42,12 +42,17 @@ final class GeneratedConfig {
     private static final Map<String, String> COMMENTS =
             Map.of(
                     "scope",
-                            "All members of a cluster have the same scope; the name is each one's own.",
-                    "restapi", "Health checks, and commands for those who know the password.",
-                    "etcd3", "Where the cluster keeps who leads: three etcd members, as a rule.",
+                    "All members of a cluster have the same scope; the name is each one's own.",
+                    "restapi",
+                    "Health checks, and commands for those who know the password.",
+                    "etcd3",
+                    "Where the cluster keeps who leads: three etcd members, as a rule.",
                     "bootstrap",
-                            "Read when the cluster is created; later changes by `edit-config`.",
-                    "postgresql", "The passwords are the same on all members.");
+                    "Read when the cluster is created; later changes by `edit-config`.",
+                    "postgresql",
+                    "The passwords are the same on all members.",
+                    "tamada",
+                    "Certificates, and passwords that stand nowhere here, follow from the secret.");
 
     private static final List<String> ORDER =
             List.of(
@@ -235,7 +240,7 @@ final class GeneratedConfig {
 
     /// Without comments; with types, only those that begin with one of them. A line that ends with
     /// a backslash goes on in the next one.
-    private static List<String> lines(String text, List<String> types) {
+    static List<String> lines(String text, List<String> types) {
         List<String> lines = new ArrayList<>();
         for (String line : text.replaceAll("\\\\\r?\n", "").split("\n", -1)) {
             String bare = line.strip();

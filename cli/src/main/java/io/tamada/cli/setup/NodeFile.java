@@ -60,4 +60,18 @@ final class NodeFile {
                     1, file + ": cannot be written: " + FileFailure.text(failed));
         }
     }
+
+    /// The owner of the data, whom the agent runs as; null when this is not root, who could give
+    /// the file to somebody.
+    static @Nullable UnixUser ownerOf(Path data) throws IOException {
+        if (!isRoot()) {
+            return null;
+        }
+        int uid = Files.exists(data) ? (Integer) Files.getAttribute(data, "unix:uid") : 0;
+        return uid == 0 ? UnixUser.byName("postgres") : UnixUser.byId(uid);
+    }
+
+    static boolean isRoot() {
+        return "root".equals(System.getProperty("user.name"));
+    }
 }

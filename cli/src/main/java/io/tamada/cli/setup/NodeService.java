@@ -1,7 +1,11 @@
 package io.tamada.cli.setup;
 
+import io.tamada.cli.common.Systemctl;
+import io.tamada.postgres.os.UnixUser;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What starts and stops a node, and asks about it, as lines to type.
@@ -14,15 +18,17 @@ record NodeService(Path file, @Nullable String unit) {
     /// What the commands read when no file is named.
     static final Path USUAL = DIRECTORY.resolve("tamada.yml");
 
-    /// systemd runs this machine, as sd_booted(3) finds out.
-    private static final Path SYSTEMD = Path.of("/run/systemd/system");
+    /// The file that the launcher hands to the commands of this user.
+    static Path usualFile() {
+        return NodeFile.isRoot()
+                ? USUAL
+                : Path.of(System.getProperty("user.home"), ".config/tamada/tamada.yml");
+    }
 
     static NodeService of(Path file) {
         String name = String.valueOf(file.getFileName());
         boolean isUnits =
-                Files.isDirectory(SYSTEMD)
-                        && DIRECTORY.equals(file.getParent())
-                        && name.endsWith(".yml");
+                Systemctl.isThere() && DIRECTORY.equals(file.getParent()) && name.endsWith(".yml");
         if (!isUnits) {
             return new NodeService(file, null);
         }
@@ -48,11 +54,58 @@ record NodeService(Path file, @Nullable String unit) {
 
     /// A command about the cluster.
     String command(String words) {
-        return program() + " " + words + (file.equals(USUAL) ? "" : " -c " + file);
+        return program()
+                + " "
+                + words
+                + (file.equals(USUAL) || file.equals(usualFile()) ? "" : " -c " + file);
     }
 
     /// As it was called: `tamada`, or the launcher of a checkout.
-    private static String program() {
+    static String program() {
         return System.getProperty("tamada.launcher", "tamada");
+    }
+
+    /// Gives systemd the unit, where no package has.
+    void installUnit(Consumer<String> out) throws IOException {
+        if (unit == null || !Systemctl.show(unit, "LoadState").equals("not-found")) {
+            return;
+        }
+        Path launcher = launcher();
+        Path packaged = launcher.resolveSibling("../share/tamada.service");
+        Path template =
+                Files.exists(packaged)
+                        ? packaged
+                        : launcher.resolveSibling("packaging/tamada.service");
+        Path place = Path.of("/etc/systemd/system", unit + ".service");
+        Files.writeString(
+                place,
+                Files.readString(template)
+                        .replace("/usr/bin/tamada", "\"" + launcher + "\"")
+                        .replace(USUAL.toString(), file.toString()));
+        Systemctl.run("daemon-reload");
+        out.accept("Wrote " + place + ".");
+    }
+
+    /// The script that has started this process.
+    static Path launcher() {
+        return Path.of(System.getProperty("tamada.script", program()));
+    }
+
+    /// Adds settings to the unit.
+    ///
+    /// @return the file that has them.
+    Path dropIn(String name, String settings) throws IOException {
+        Path directory =
+                Files.createDirectories(Path.of("/etc/systemd/system", unit + ".service.d"));
+        Path place = Files.writeString(directory.resolve(name + ".conf"), "[Service]\n" + settings);
+        Systemctl.run("daemon-reload");
+        return place;
+    }
+
+    /// Lets the unit run as the owner of the data, where that is not the usual one.
+    void runAs(@Nullable UnixUser owner) throws IOException {
+        if (unit != null && owner != null && !owner.name().equals("postgres")) {
+            dropIn("user", "User=" + owner.name() + "\nGroup=\n");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.cli.common.Systemctl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -10,8 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// How this machine runs Patroni on a file.
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param unit of systemd, without `.service`.
 /// @param variables its `PATRONI_*` variables, which lie over the file.
 record PatroniService(String unit, SortedMap<String, String> variables) {
-
-    private static final Pattern UNIT = Pattern.compile(".*/([^/]+)\\.service", Pattern.MULTILINE);
 
     private static final Path PROCESSES = Path.of("/proc");
 
@@ -42,9 +39,8 @@ record PatroniService(String unit, SortedMap<String, String> variables) {
         if (process == null) {
             return new PatroniService(usual, EnvironmentFile.read(environment));
         }
-        Matcher unit = UNIT.matcher(Files.readString(process.resolve("cgroup")));
-        return new PatroniService(
-                unit.find() ? unit.group(1) : usual, variables(process, environment));
+        String unit = Systemctl.unitOf(process);
+        return new PatroniService(unit == null ? usual : unit, variables(process, environment));
     }
 
     /// @param file counts where root may not see what other users' processes have, as in

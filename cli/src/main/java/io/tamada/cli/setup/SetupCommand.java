@@ -1,32 +1,52 @@
 package io.tamada.cli.setup;
 
+import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.OperatorCommand;
 import io.tamada.cli.common.StoreOptions;
+import io.tamada.postgres.os.FileFailure;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Takes a node over from Patroni.
+/// Makes this machine a node.
 @Command(
         name = "setup",
-        description = "Take a node over from Patroni.",
-        footer = {"", "Example: tamada setup --from-patroni /etc/patroni/config.yml"})
+        sortOptions = false,
+        description =
+                "Make this machine a node and start it: of a new cluster, of one that runs, or in Patroni's place. The first node takes over a PostgreSQL that runs here.",
+        footer = {
+            "",
+            "Example: tamada setup --cluster shop",
+            "Example: tamada setup --from-patroni /etc/patroni/config.yml"
+        })
 public final class SetupCommand extends OperatorCommand {
+
+    @Mixin private SetupOptions options = new SetupOptions();
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Ask nothing, and take the defaults.")
+    private boolean yes;
+
+    @Option(names = "--no-start", description = "Prepare everything, and start nothing.")
+    private boolean noStart;
 
     @Option(
             names = {"--from-patroni"},
-            required = true,
             paramLabel = "FILE",
             description =
                     "Take over a node of Patroni: check its file, copy it, and say in which order to"
                             + " swap the services.")
-    private Path patroni = Path.of("");
+    private @Nullable Path patroni;
 
     @Option(
             names = {"--output"},
             paramLabel = "FILE",
-            description = "The configuration file to write; default: /etc/tamada/tamada.yml.")
+            description =
+                    "The configuration file to write; default: /etc/tamada/tamada.yml, without root ~/.config/tamada/tamada.yml.")
     private @Nullable Path output;
 
     @Option(
@@ -41,7 +61,54 @@ public final class SetupCommand extends OperatorCommand {
 
     @Override
     public void run(StoreOptions store) throws StoreOptions.Failure {
-        NodeService service = NodeService.of(output == null ? NodeService.USUAL : output);
-        new FromPatroni(line -> print(line + "\n"), this::warn).run(patroni, service, force);
+
+        NodeService service =
+                NodeService.of(
+                        output == null
+                                ? NodeService.usualFile()
+                                : output.toAbsolutePath().normalize());
+        if (patroni != null) {
+            new FromPatroni(this::say, this::warn).run(patroni, service, force);
+            return;
+        }
+        NodeFile.refuseToReplace(service.file(), force);
+        try {
+            NodePlan plan =
+                    new NewNode(service, this::say, this::warn)
+                            .prepare(
+                                    new Questions(
+                                            options,
+                                            System.getenv(),
+                                            yes || !Dialogue.isTerminal() ? null : dialogue()));
+            if (noStart) {
+                say("Start it by: " + service.start());
+            } else {
+                new FirstStart(service, plan, this::say).run();
+            }
+            sayWhatIsNext(service, plan);
+        } catch (IOException failure) {
+            throw new StoreOptions.Failure(1, FileFailure.text(failure));
+        } catch (InterruptedException told) {
+            Thread.currentThread().interrupt();
+            throw StoreOptions.Failure.bare(1, "Aborted!");
+        }
+    }
+
+    private void sayWhatIsNext(NodeService service, NodePlan plan) {
+        say("\nThe cluster:  " + service.command("list"));
+        say(
+                "Clients:      host=%s port=%d user=%s; the password is in %s"
+                        .formatted(plan.address(), options.port, plan.superuser(), service.file()));
+        say("Authority:    " + plan.authority());
+        if (plan.isFirst() && plan.takenOver()) {
+            say("\nPostgreSQL needs one restart, when it suits you, before another node can join:");
+            say("  " + service.command("restart " + plan.cluster() + " --force"));
+        }
+        say("\nThree nodes outlive the loss of one. Type this on the next, and keep it secret:");
+        say("  " + plan.nextNode(NodeService.program()));
+    }
+
+    private void say(String line) {
+        print(line + "\n");
     }
 }

@@ -58,7 +58,10 @@ class GeneratedConfigTest {
                 role,
                 "# TYPE\nlocal all all peer\n\n  host all \\\n  all all md5\nnonsense\n"
                         + "include_if_exists more.conf\n",
-                "# MAP\n");
+                "# MAP\n",
+                List.of(),
+                false,
+                true);
     }
 
     private Map<String, Object> of(RunningServer.Facts facts) {

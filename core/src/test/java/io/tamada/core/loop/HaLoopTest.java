@@ -36,6 +36,7 @@ import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.PeerReport;
+import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
@@ -65,6 +66,7 @@ import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -223,6 +225,33 @@ class HaLoopTest {
         store.renewal = new RenewOutcome.Renewed(NOW, Duration.ofSeconds(30));
         tickAt(0);
         assertThat(deadline.covers(in(10))).isTrue();
+    }
+
+    @Test
+    void anAgentLeavesAPrimaryToASuccessorOnlyWithAGuardTimeAndAStore() {
+        lead();
+        assertThat(whyNoRestart(0)).contains("neither guard nor watchdog");
+        fencing.status =
+                new FencingStatus(
+                        new FencingStatus.Rung(
+                                FencingStatus.Mode.AUTOMATIC,
+                                FencingStatus.State.ARMED,
+                                null,
+                                null,
+                                0,
+                                0),
+                        FencingStatus.Rung.OFF);
+        tickAt(1);
+        assertThat(whyNoRestart(10)).isNull();
+        assertThat(whyNoRestart(11)).contains("too little time");
+        isSilent();
+        tickAt(2);
+        assertThat(whyNoRestart(2)).contains("etcd");
+    }
+
+    private @Nullable String whyNoRestart(long second) {
+        return AgentRestart.whyNot(
+                Objects.requireNonNull(board.latest()), deadline.current(), in(second));
     }
 
     @Test

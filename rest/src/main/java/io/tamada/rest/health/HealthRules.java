@@ -3,6 +3,7 @@ package io.tamada.rest.health;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ClientGate;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
@@ -170,20 +171,24 @@ public final class HealthRules {
 
     private static HealthVerdict tagged(
             HealthVerdict verdict, HealthParameters parameters, HealthFacts facts) {
-        if (!verdict.isHealthy()) {
-            return verdict;
-        }
+        return !verdict.isHealthy() || hasTags(parameters, facts.tags())
+                ? verdict
+                : HealthVerdict.TAG_DIFFERS;
+    }
+
+    /// Whether a member has every tag that a check asks for.
+    public static boolean hasTags(HealthParameters parameters, MemberTags tags) {
         for (Map.Entry<String, String> wanted : parameters.tags().entrySet()) {
-            Object value = facts.tags().all().get(wanted.getKey());
+            Object value = tags.all().get(wanted.getKey());
             String text =
                     value instanceof String string
                             ? string
                             : String.valueOf(value).toLowerCase(Locale.ROOT);
             if (value == null || !text.equals(wanted.getValue())) {
-                return HealthVerdict.TAG_DIFFERS;
+                return false;
             }
         }
-        return verdict;
+        return true;
     }
 
     /// A server answers from memory for a long time after its disk has died. A slow disk is not

@@ -44,7 +44,8 @@ public final class HttpServer implements AutoCloseable {
             ConnectionLimits limits,
             ReadApi api,
             FailsafeApi failsafe,
-            ControlApi control)
+            ControlApi control,
+            boolean sharesPort)
             throws TlsFileException {
         RestSettings settings = live.get();
         ServerParts parts =
@@ -55,7 +56,8 @@ public final class HttpServer implements AutoCloseable {
                         new Connections(limits),
                         live,
                         settings.tls() == null ? null : new ReloadingTls(settings.tls()),
-                        new CopyOnWriteArrayList<>());
+                        new CopyOnWriteArrayList<>(),
+                        sharesPort);
         ApplicationContext context =
                 ApplicationContext.builder()
                         .deduceEnvironment(false)

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param settings as they are now; a reload may change them.
 /// @param tls null for plain HTTP.
 /// @param listeners the listening sockets, which add themselves.
+/// @param sharesPort whether a [StandIn] listens there as well.
 public record ServerParts(
         ReadApi api,
         FailsafeApi failsafe,
@@ -19,4 +20,5 @@ public record ServerParts(
         Connections connections,
         Supplier<RestSettings> settings,
         @Nullable ReloadingTls tls,
-        List<Channel> listeners) {}
+        List<Channel> listeners,
+        boolean sharesPort) {}

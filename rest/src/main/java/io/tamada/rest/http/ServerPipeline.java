@@ -6,8 +6,10 @@ import io.micronaut.http.netty.channel.ChannelPipelineCustomizer;
 import io.micronaut.http.server.netty.NettyServerCustomizer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import jakarta.inject.Singleton;
+import java.net.StandardSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /// Puts our gate into every connection of the HTTP server: the bounds next to the socket, TLS
@@ -36,6 +38,10 @@ final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustom
         public NettyServerCustomizer specializeForChannel(Channel special, ChannelRole role) {
             if (role == ChannelRole.LISTENER) {
                 parts.listeners().add(special);
+                special.config()
+                        .setOption(
+                                NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT),
+                                parts.sharesPort());
             }
             return new Customizer(parts, role == ChannelRole.CONNECTION ? special : null);
         }

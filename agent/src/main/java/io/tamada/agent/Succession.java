@@ -1,0 +1,106 @@
+package io.tamada.agent;
+
+import io.tamada.agent.run.StandInMark;
+import io.tamada.core.decision.Action;
+import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.loop.AgentRestart;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.postgres.os.FileFailure;
+import io.tamada.rest.RestServer;
+import io.tamada.rest.health.HealthFacts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Both ends of a restart of the agent under a running server: how one ends on SIGUSR1, and when
+/// the next begins to answer.
+final class Succession {
+
+    /// `EX_TEMPFAIL`. Supervisors that restart only what has failed start the successor, too.
+    static final int EXIT_CODE = 75;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+    private static final Duration BIND_AGAIN = Duration.ofSeconds(1);
+
+    private final Shared shared;
+    private final StandInMark mark;
+    private final AtomicBoolean asked = new AtomicBoolean();
+    private boolean isLastTurn;
+
+    Succession(Shared shared, Path dataDirectory) {
+        this.shared = shared;
+        this.mark = StandInMark.of(dataDirectory);
+    }
+
+    /// SIGUSR1.
+    void ask() {
+        asked.set(true);
+        shared.waker.wake();
+    }
+
+    /// Called after every turn. A whole one follows the signal: it renews the lease and arms the
+    // guard.
+    ///
+    /// @return null to go on.
+    Action.@Nullable Exit afterTurn() {
+        Snapshot last = shared.snapshots.latest();
+        if (!isLastTurn || last == null) {
+            isLastTurn = asked.getAndSet(false);
+            if (isLastTurn) {
+                shared.waker.wake();
+            }
+            return null;
+        }
+        isLastTurn = false;
+        String whyNot =
+                shared.isRestarting()
+                        ? "a restart of the server is under way"
+                        : AgentRestart.whyNot(last, shared.deadline.current(), shared.clock.now());
+        if (whyNot != null) {
+            LOG.warn("this agent does not end for a successor: {}", whyNot);
+            return null;
+        }
+        return new Action.Exit(EXIT_CODE, "this agent ends for a successor; PostgreSQL runs on");
+    }
+
+    boolean hasStandIn() {
+        return mark.isTaken();
+    }
+
+    /// Starts the API once it knows its answers: a proxy cuts clients off at the first few 503.
+    void relieveStandIn(RestServer rest) {
+        Thread.ofPlatform().name("succession").daemon().start(() -> relieve(rest));
+    }
+
+    private void relieve(RestServer rest) {
+        try {
+            while (!knowsAnswers() && mark.isTaken()) {
+                Thread.sleep(LOOK_AGAIN);
+            }
+            while (rest.startBesideStandIn() instanceof RestServer.Started.Refused(String why)) {
+                LOG.error("{}", why);
+                Thread.sleep(BIND_AGAIN);
+            }
+            mark.remove();
+        } catch (IOException failure) {
+            LOG.warn("{}", FileFailure.text(failure));
+        } catch (InterruptedException ending) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean knowsAnswers() {
+        Snapshot last = shared.snapshots.latest();
+        return last != null
+                && last.self() != null
+                && !(last.lease() instanceof LeaderLease.FormerLife)
+                && (last.postgres().isDown()
+                        || HealthFacts.recentStatus(shared.probe.latest(), shared.clock.now())
+                                != null);
+    }
+}

@@ -1,0 +1,103 @@
+package io.tamada.cli.node;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.Operator;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.lease.LeaseTiming;
+import io.tamada.core.loop.AgentRestart;
+import io.tamada.core.port.ControlStore;
+import io.tamada.rest.control.Body;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Longer times in the dynamic configuration, while the leader's agent is restarted. They go there,
+/// and not into the leader's lease alone, because all members have to count with the same ttl.
+final class LongerLease implements AutoCloseable {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final StoreSettings store;
+    private final String scope;
+    private final LeaseTiming usual;
+    private final Map<String, Long> longer;
+    private final ObjectNode before;
+
+    LongerLease(StoreSettings store, String scope) throws Failure {
+        this.store = store;
+        this.scope = scope;
+        ClusterConfig config =
+                Objects.requireNonNullElse(
+                        StoreOptions.read(store, scope).view().config(), ClusterConfig.DEFAULTS);
+        usual = config.timing(ClusterConfig.MemberKinds.ONLY_TAMADAS);
+        before = Objects.requireNonNullElseGet(Body.parse(config.json()), Body::empty);
+        LeaseTiming wanted = AgentRestart.timing(usual);
+        longer =
+                Map.of(
+                        "ttl",
+                        wanted.ttl().toSeconds(),
+                        "retry_timeout",
+                        wanted.retryTimeout().toSeconds());
+    }
+
+    void begin() throws Failure {
+        change(config -> longer.forEach(config::put));
+    }
+
+    /// Whether the leader has moved to a long lease, by how much of its own is left.
+    boolean isInForce(double secondsLeft) {
+        return secondsLeft > usual.ttl().plus(AgentRestart.AMPLE).toSeconds();
+    }
+
+    /// Puts back what nobody else has changed meanwhile.
+    @Override
+    public synchronized void close() throws Failure {
+        try {
+            change(config -> longer.forEach((key, value) -> putBack(config, key, value)));
+        } catch (Failure failure) {
+            throw new Failure(
+                    1,
+                    "%s; the cluster keeps longer times until: tamada edit-config -s ttl=%d -s retry_timeout=%d"
+                            .formatted(
+                                    failure.getMessage(),
+                                    usual.ttl().toSeconds(),
+                                    usual.retryTimeout().toSeconds()));
+        }
+    }
+
+    private void putBack(ObjectNode config, String key, long ours) {
+        if (config.path(key).asLong() != ours) {
+            return;
+        }
+        if (before.has(key)) {
+            config.set(key, before.get(key));
+        } else {
+            config.remove(key);
+        }
+    }
+
+    private void change(Consumer<ObjectNode> edit) throws Failure {
+
+        ControlStore.StoredConfig stored = StoreOptions.read(store, scope).seen().config();
+        ObjectNode config = stored == null ? null : Body.parse(stored.json());
+        if (stored == null || config == null) {
+            throw new Failure(1, "etcd has no configuration of " + scope);
+        }
+        edit.accept(config);
+        var author =
+                new ConfigChange.Author(
+                        Operator.name(), "restart-agent", System.currentTimeMillis());
+        StoreOptions.require(
+                StoreOptions.ask(
+                        store,
+                        scope,
+                        control ->
+                                control.replaceConfig(
+                                        Body.write(config), stored.revision(), author, TIMEOUT)));
+    }
+}

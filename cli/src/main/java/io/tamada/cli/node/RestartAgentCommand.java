@@ -1,0 +1,74 @@
+package io.tamada.cli.node;
+
+import io.tamada.agent.run.SoleAgent;
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.StoreCommand;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.cli.common.Systemctl;
+import io.tamada.postgres.os.FileFailure;
+import io.tamada.postgres.os.Privileges;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Replaces the agent of this machine, as after an upgrade.
+@Command(
+        name = "restart-agent",
+        description =
+                "Restart the agent of this machine, as after an upgrade. PostgreSQL runs on, and proxies keep their clients.",
+        footer = {"", "Example: tamada restart-agent -c CONFIG.yml"})
+public final class RestartAgentCommand extends StoreCommand {
+
+    @Option(
+            names = "--supervised",
+            description =
+                    "Something else than systemd or tamada-init starts an agent that has ended.")
+    private boolean supervised;
+
+    @Override
+    public void run(StoreOptions store) throws Failure {
+        // The successor will read the same file: a mistake in it shows before anything has ended.
+        AgentSettings settings = store.requireAgent();
+        StoreSettings cluster = store.settings();
+        Path data = settings.postgresql().dataDirectory();
+        try {
+            ProcessHandle agent = SoleAgent.find(PostgresSettings.beside(data));
+            if (agent == null) {
+                throw new Failure(1, "no agent runs on " + data);
+            }
+            if (!supervised && !comesBack(agent)) {
+                throw new Failure(
+                        1,
+                        "nothing would start the agent (pid %d) again; expected a unit with Restart=always, or --supervised"
+                                .formatted(agent.pid()));
+            }
+            // The kernel lets only processes of one user share a port.
+            if (Privileges.dropFor(data) instanceof Privileges.Refused(String why)) {
+                throw new Failure(ExitCodes.BAD_CONFIGURATION, why);
+            }
+            Duration away = new AgentSwap(settings, cluster, agent).run();
+            print(
+                    "%s has a new agent after %d ms; PostgreSQL has run on%n"
+                            .formatted(settings.name(), away.toMillis()));
+        } catch (IOException failure) {
+            throw new Failure(1, FileFailure.text(failure));
+        }
+    }
+
+    private static boolean comesBack(ProcessHandle agent) throws IOException {
+        String unit = Systemctl.unitLedBy(agent.pid());
+        if (unit != null) {
+            return List.of("always", "on-failure").contains(Systemctl.show(unit, "Restart"));
+        }
+        long parent = agent.parent().orElse(agent).pid();
+        return Files.readString(Path.of("/proc/" + parent, "comm")).strip().equals("tamada-init");
+    }
+}

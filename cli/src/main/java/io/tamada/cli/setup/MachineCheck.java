@@ -1,0 +1,166 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.etcd.ClusterSecret;
+import io.tamada.agent.etcd.EtcdProgram;
+import io.tamada.agent.etcd.NodeCertificates;
+import io.tamada.agent.run.Programs;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.cli.doctor.ServedCertificate;
+import io.tamada.core.net.HostPort;
+import io.tamada.postgres.RunningServer;
+import io.tamada.postgres.files.DurableFiles;
+import io.tamada.postgres.program.ShortCommand;
+import io.tamada.tls.PemFiles;
+import io.tamada.tls.TlsFileException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What has to hold before `tamada setup` changes anything.
+final class MachineCheck {
+
+    private MachineCheck() {}
+
+    static Path programs(@Nullable Path given) throws Failure {
+        Path programs = Programs.directory(given, System.getenv("PATH"));
+        if (programs == null) {
+            throw Questions.wrong(
+                    "--bin-dir",
+                    "no PostgreSQL server",
+                    "the directory of postgres and initdb; Debian: apt install postgresql, Red Hat: dnf install postgresql-server");
+        }
+        return programs.toAbsolutePath();
+    }
+
+    static void tools(NodePlan plan) throws Failure, InterruptedException {
+        try {
+            String _ = ShortCommand.run(List.of("openssl", "version"), "");
+        } catch (IOException missing) {
+            throw Questions.wrong("PATH", "no openssl", "the package openssl, for certificates");
+        }
+        try {
+            if (plan.etcd().isEmpty()) {
+                var _ = EtcdProgram.find(System.getenv("PATH"));
+            }
+        } catch (IOException missing) {
+            throw new Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    missing.getMessage() + ", or name another one by --etcd");
+        }
+    }
+
+    /// A server on the port is taken over, or is an empty one that may be stopped.
+    static void server(NodePlan plan, LocalServer server, RunningServer.Facts facts)
+            throws Failure {
+        String found = "a server on " + server.data();
+        if (Files.exists(server.data().resolve("patroni.dynamic.json"))) {
+            throw Questions.wrong(
+                    "--port",
+                    found + " that belongs to a cluster",
+                    "a free port; a node of Patroni moves by --from-patroni FILE");
+        }
+        if (facts.standby()) {
+            throw Questions.wrong(
+                    "--port", found + " that is a standby", "a free port; begin on its primary");
+        }
+        if (facts.used() && !(plan.isFirst() && plan.takenOver())) {
+            throw Questions.wrong(
+                    "--port",
+                    found + " that has data",
+                    "a free port; stop that server, or choose another port");
+        }
+    }
+
+    static void emptyDirectory(Path data) throws Failure, IOException {
+        if (Files.notExists(data)) {
+            return;
+        }
+        if (Files.isDirectory(data)) {
+            try (Stream<Path> entries = Files.list(data)) {
+                if (entries.findAny().isEmpty()) {
+                    return;
+                }
+            }
+        }
+        throw Questions.wrong(
+                "--data-dir",
+                "something in " + data,
+                "an empty directory; a server is taken over while it runs on --port");
+    }
+
+    /// @param hasServer whether PostgreSQL's port is known to be taken.
+    static void ports(NodePlan plan, boolean hasServer) throws Failure {
+        if (!hasServer) {
+            free("--port", plan, plan.options().port);
+        }
+        free("--api-port", plan, plan.options().apiPort);
+        if (plan.etcd().isEmpty()) {
+            free("--etcd-port", plan, plan.options().etcdPort);
+            free("--etcd-port", plan, plan.options().etcdPort + 1);
+        }
+    }
+
+    private static void free(String option, NodePlan plan, int port) throws Failure {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(
+                    plan.listen().equals("*")
+                            ? new InetSocketAddress(port)
+                            : new InetSocketAddress(plan.listen(), port));
+        } catch (IOException taken) {
+            throw Questions.wrong(
+                    option, "%d (%s)".formatted(port, taken.getMessage()), "a free port");
+        }
+    }
+
+    /// Asks the other nodes. A certificate that the secret's authority has signed proves address,
+    /// secret and the cluster's name at once.
+    static void others(NodePlan plan) throws Failure, IOException, InterruptedException {
+        Path work = Files.createTempDirectory("tamada-setup");
+        try {
+            var certificates =
+                    new NodeCertificates(
+                            work,
+                            new ClusterSecret(
+                                    plan.secret().reveal(),
+                                    plan.cluster(),
+                                    ClusterSecret.Signatures.P256),
+                            InstantSource.system());
+            boolean _ = certificates.renew(List.of());
+            var authority =
+                    PemFiles.certificates(certificates.authority())
+                            .iterator()
+                            .next()
+                            .getPublicKey();
+            List<String> silent = new ArrayList<>();
+            for (String host : plan.others()) {
+                HostPort api = new HostPort(host, plan.options().apiPort);
+                try {
+                    ServedCertificate.chain(api, false).getFirst().verify(authority);
+                    return;
+                } catch (IOException failure) {
+                    silent.add("%s (%s)".formatted(api, failure.getMessage()));
+                }
+            }
+            throw Questions.wrong(
+                    "--join",
+                    "no node at " + String.join(", ", silent),
+                    "one that runs, and that no firewall hides");
+        } catch (GeneralSecurityException | TlsFileException stranger) {
+            throw Questions.wrong(
+                    "--join",
+                    "a node with another secret, or of another cluster than " + plan.cluster(),
+                    "the line that `tamada setup` has printed there");
+        } finally {
+            DurableFiles.deleteTree(work);
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.settings.NewCluster;
+import io.tamada.agent.settings.NodeDirectory;
+import io.tamada.agent.settings.Secret;
+import io.tamada.core.net.HostPort;
+import io.tamada.postgres.RunningServer;
+import io.tamada.postgres.config.ServerParameters;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The configuration file of a [NodePlan].
+final class NodeConfig {
+
+    /// Parameters that the agent sets itself.
+    private static final Set<String> MANAGED =
+            Set.of(
+                    "data_directory",
+                    "config_file",
+                    "cluster_name",
+                    "listen_addresses",
+                    "port",
+                    "hba_file",
+                    "ident_file",
+                    "wal_log_hints",
+                    "wal_keep_size");
+
+    /// Parameters that name files of one machine.
+    private static final Pattern PLACES = Pattern.compile(".*_(file|dir|directory|directories)");
+
+    private NodeConfig() {}
+
+    /// For a node that initdb or a base backup will fill.
+    static Map<String, Object> of(NodePlan plan, Path programs, Path sockets) {
+        SetupOptions options = plan.options();
+        Map<String, Object> file = new LinkedHashMap<>();
+        file.put("scope", plan.cluster());
+        file.put("name", plan.name());
+        file.put(
+                "restapi",
+                Map.of(
+                        "listen",
+                        new HostPort(plan.listen(), options.apiPort).toString(),
+                        "connect_address",
+                        new HostPort(plan.address(), options.apiPort).toString(),
+                        "certfile",
+                        certificate(plan),
+                        "cafile",
+                        plan.authority().toString(),
+                        "authentication",
+                        Map.of(
+                                "username",
+                                "tamada",
+                                "password",
+                                plan.secret().derived("restapi").reveal())));
+        if (!plan.etcd().isEmpty()) {
+            file.put(
+                    "etcd3",
+                    Map.of("hosts", plan.etcd().stream().map(HostPort::toString).toList()));
+        }
+        // A later node must not begin a second cluster. In the nodes' own etcd it cannot.
+        if (plan.isFirst() || plan.etcd().isEmpty()) {
+            file.put(
+                    "bootstrap",
+                    GeneratedConfig.overlaid(
+                            new NewCluster(options.ttl, options.synchronous).bootstrap(),
+                            Map.of(
+                                    "dcs",
+                                    Map.of(
+                                            "postgresql",
+                                            Map.of(
+                                                    "pg_hba",
+                                                    hba(
+                                                            plan,
+                                                            List.of(
+                                                                    "local all all peer",
+                                                                    "host all all samehost scram-sha-256",
+                                                                    "hostssl all all all scram-sha-256")))))));
+        }
+        file.put("postgresql", postgresql(plan, programs, sockets));
+        file.put(
+                "tamada",
+                Map.of(
+                        "node",
+                        Map.of(
+                                "secret",
+                                plan.secret().reveal(),
+                                "hosts",
+                                plan.others(),
+                                "etcd_client_port",
+                                options.etcdPort,
+                                "etcd_peer_port",
+                                options.etcdPort + 1)));
+        return file;
+    }
+
+    private static Map<String, Object> postgresql(NodePlan plan, Path programs, Path sockets) {
+        int port = plan.options().port;
+        return Map.of(
+                "listen", new HostPort(plan.listen(), port).toString(),
+                "connect_address", new HostPort(plan.address(), port).toString(),
+                "data_dir", plan.data().toString(),
+                "bin_dir", programs.toString(),
+                "pgpass", NodeDirectory.of(plan.data()).path().resolve("pgpass").toString(),
+                "authentication",
+                        Map.of(
+                                "superuser",
+                                login(plan, plan.superuser(), plan.superuserPassword()),
+                                "replication",
+                                login(plan, NodePlan.REPLICATOR, plan.replicationPassword())),
+                "parameters",
+                        Map.of(
+                                "unix_socket_directories",
+                                sockets.toString(),
+                                "ssl",
+                                "on",
+                                "ssl_cert_file",
+                                certificate(plan),
+                                "ssl_key_file",
+                                certificate(plan)));
+    }
+
+    /// A server that was taken over may have a certificate of another authority, or none at first.
+    /// `pg_hba` still lets other nodes in over TLS alone.
+    private static Map<String, Object> login(NodePlan plan, String user, Secret password) {
+        Map<String, Object> login =
+                new TreeMap<>(Map.of("username", user, "password", password.reveal()));
+        if (!plan.takenOver()) {
+            login.put("sslmode", "verify-ca");
+            login.put("sslrootcert", plan.authority().toString());
+        }
+        return login;
+    }
+
+    private static String certificate(NodePlan plan) {
+        return plan.authority().resolveSibling("node.pem").toString();
+    }
+
+    private static List<String> hba(NodePlan plan, List<String> clients) {
+        return Stream.concat(
+                        Stream.of(
+                                "hostssl replication " + NodePlan.REPLICATOR + " all scram-sha-256",
+                                "hostssl all %s,%s all scram-sha-256"
+                                        .formatted(plan.superuser(), NodePlan.REPLICATOR)),
+                        clients.stream())
+                .toList();
+    }
+
+    /// For a running server. Its parameters and its rules for clients become those of the cluster,
+    // so
+    /// that every node can take its place, and its replication slots stay.
+    static Map<String, Object> takingOver(NodePlan plan, RunningServer.Facts server, Path sockets) {
+        SortedMap<String, String> shared = new TreeMap<>(server.settings());
+        shared.keySet().removeAll(MANAGED);
+        shared.keySet().removeAll(ServerParameters.unusable(shared).keySet());
+        SortedMap<String, String> own = new TreeMap<>(shared);
+        own.keySet().removeIf(name -> !PLACES.matcher(name).matches());
+        shared.keySet().removeAll(own.keySet());
+        // Clients may check the certificate that it has. Nobody checks the one that Debian makes
+        // up.
+        if ("on".equals(shared.remove("ssl"))
+                && !own.getOrDefault("ssl_cert_file", "").contains("snakeoil")) {
+            own.putIfAbsent("ssl_cert_file", "server.crt");
+            own.putIfAbsent("ssl_key_file", "server.key");
+        } else {
+            own.keySet().removeAll(Set.of("ssl_cert_file", "ssl_key_file"));
+        }
+        Map<String, Object> dynamic =
+                Map.of(
+                        "ignore_slots",
+                                server.slots().stream().map(slot -> Map.of("name", slot)).toList(),
+                        "postgresql",
+                                Map.of(
+                                        "parameters",
+                                        shared,
+                                        "pg_hba",
+                                        hba(
+                                                plan,
+                                                GeneratedConfig.lines(
+                                                        server.hba(), GeneratedConfig.HBA_TYPES)),
+                                        "pg_ident",
+                                        GeneratedConfig.lines(server.ident(), List.of())));
+        return GeneratedConfig.overlaid(
+                of(plan, Path.of(server.programs()), sockets),
+                Map.of(
+                        "bootstrap",
+                        Map.of("dcs", dynamic),
+                        "postgresql",
+                        Map.of("config_dir", directory(server).toString(), "parameters", own)));
+    }
+
+    /// Where a server has its configuration files.
+    static Path directory(RunningServer.Facts server) {
+        return Path.of(server.settings().getOrDefault("config_file", ""))
+                .resolveSibling(".")
+                .normalize();
+    }
+}

@@ -1,0 +1,171 @@
+package io.tamada.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.Secret;
+import io.tamada.agent.settings.SettingsReader;
+import io.tamada.agent.settings.SettingsResult;
+import io.tamada.cli.common.Dialogue;
+import io.tamada.cli.common.DistributionServers;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.core.net.HostPort;
+import io.tamada.postgres.RunningServer;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/// From what is typed to the file that the agent reads.
+class QuestionsTest {
+
+    @TempDir Path root;
+
+    private static NodePlan plan(
+            String line, Map<String, String> environment, @Nullable String typed) throws Failure {
+        SetupOptions options = new SetupOptions();
+        new CommandLine(options)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .parseArgs(line.split(" ", -1));
+        Dialogue dialogue =
+                typed == null
+                        ? null
+                        : new Dialogue(
+                                new PrintWriter(new StringWriter()),
+                                new BufferedReader(new StringReader(typed)));
+        return new Questions(options, environment, dialogue)
+                .plan(Path.of("/old"), line.contains("used"));
+    }
+
+    private AgentSettings read(Map<String, Object> config) throws IOException {
+        SettingsResult result =
+                SettingsReader.read(
+                        Files.writeString(
+                                root.resolve("tamada.yml"),
+                                GeneratedConfig.text(config, List.of())),
+                        Map.of());
+        assertThat(result).isInstanceOf(SettingsResult.Loaded.class);
+        return ((SettingsResult.Loaded) result).settings();
+    }
+
+    @Test
+    void theLineForTheNextNodeGivesItTheSamePasswordsPortsAndTimes() throws Exception {
+        NodePlan first =
+                plan(
+                        "--cluster shop --address fd00::1 --api-port 9000 --ttl 20 --synchronous quorum",
+                        Map.of(),
+                        null);
+        String[] line = first.nextNode("tamada").split("=| tamada setup ", -1);
+        NodePlan next = plan(line[2] + " --address fd00::2", Map.of(line[0], line[1]), null);
+
+        AgentSettings one = read(NodeConfig.of(first, root, root));
+        AgentSettings two = read(NodeConfig.of(next, root, root));
+        assertThat(next.others()).containsExactly("fd00::1");
+        assertThat(two.rest().connectAddress()).isEqualTo(new HostPort("fd00::2", 9000));
+        assertThat(two.postgresql().superuser()).isEqualTo(one.postgresql().superuser());
+        assertThat(two.postgresql().replication()).isEqualTo(one.postgresql().replication());
+        assertThat(two.bootstrap().dynamic())
+                .containsEntry("ttl", 20L)
+                .containsEntry("synchronous_mode", "quorum");
+    }
+
+    @Test
+    void answersCountLikeOptionsAndAChosenPasswordIsNotPrinted() throws Exception {
+        NodePlan plan =
+                plan(
+                        "--port 5432",
+                        Map.of(),
+                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\n");
+
+        AgentSettings settings = read(NodeConfig.of(plan, root, root));
+        assertThat(settings.etcd3().hosts())
+                .containsExactly(new HostPort("a", 2379), new HostPort("b", 2379));
+        assertThat(settings.postgresql().dataDirectory()).isEqualTo(Path.of("/srv/pg"));
+        assertThat(settings.postgresql().superuser().password()).isEqualTo(new Secret("it's: #1"));
+        assertThat(plan.nextNode("tamada")).endsWith("--superuser-password").doesNotContain("it's");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--cluster a/b, --cluster",
+        "--ttl 2, --ttl",
+        "--port 2480, --port",
+        "--address 0.0.0.0, --address",
+        "--join a:8008, --join",
+        "--join a, TAMADA_SECRET",
+        "--etcd https://u:hidden@a, --etcd"
+    })
+    void aMistakeNamesItsOption(String line, String option) {
+        assertThatThrownBy(() -> plan(line, Map.of(), null))
+                .hasMessageStartingWith(option)
+                .hasMessageContaining("expected")
+                .hasMessageNotContaining("hidden")
+                .hasFieldOrPropertyWithValue("code", 2);
+    }
+
+    @Test
+    void aServerThatIsTakenOverKeepsItsCertificateItsClientsAndItsSlots() throws Exception {
+        var parameters =
+                new TreeMap<>(
+                        Map.of(
+                                "config_file",
+                                "/etc/pg/postgresql.conf",
+                                "ssl",
+                                "on",
+                                "ssl_cert_file",
+                                "/etc/own.pem",
+                                "work_mem",
+                                "7MB",
+                                "wal_level",
+                                "minimal"));
+        var server =
+                new RunningServer.Facts(
+                        parameters,
+                        "/bin",
+                        false,
+                        null,
+                        "host app app all md5",
+                        "",
+                        List.of("barman"),
+                        false,
+                        true);
+
+        AgentSettings settings =
+                read(NodeConfig.takingOver(plan("--cluster used", Map.of(), null), server, root));
+        assertThat(settings.postgresql().dataDirectory()).isEqualTo(Path.of("/old"));
+        assertThat(settings.postgresql().configDirectory()).isEqualTo(Path.of("/etc/pg"));
+        assertThat(settings.postgresql().parameters())
+                .containsEntry("ssl_cert_file", "/etc/own.pem");
+        assertThat(settings.bootstrap().dynamic().toString())
+                .contains("work_mem=7MB", "host app app all md5", "barman")
+                .doesNotContain("minimal", "own.pem", "all all all");
+    }
+
+    @Test
+    void onlyAServerThatStartsAtBootOnTheSamePortIsInTheWay() throws Exception {
+        for (String server : List.of("auto 5432", "manual 5432", "auto 54321")) {
+            Path place = Files.createDirectories(root.resolve("17/" + server));
+            Files.writeString(
+                    place.resolve("start.conf"), "#   auto: starts\n" + server.split(" ", 2)[0]);
+            Files.writeString(
+                    place.resolve("postgresql.conf"), "port = " + server.split(" ", 2)[1]);
+        }
+        AgentSettings settings =
+                read(NodeConfig.of(plan("--port 5432", Map.of(), null), root, root));
+        assertThat(DistributionServers.inTheWay(root, settings.postgresql()))
+                .containsExactly(root.resolve("17/auto 5432/start.conf"));
+    }
+}
