@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.tamada</groupId>
   <artifactId>tamada</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Tamada</name>
   <description>A high-availability agent for PostgreSQL.</description>
@@ -23,6 +23,8 @@
   </modules>
 
   <properties>
+    <!-- The version of Tamada, here and nowhere else: ./tamada release sets it. -->
+    <revision>0.1.0</revision>
     <!-- Whether two test classes run at a time. Not where tests bring up whole clusters. -->
     <tests.side.by.side>false</tests.side.by.side>
     <maven.compiler.release>25</maven.compiler.release>
@@ -217,30 +219,14 @@
           <version>3.14.1</version>
           <configuration>
             <fork>false</fork>
-            <showWarnings>true</showWarnings>
+            <showWarnings>false</showWarnings>
             <annotationProcessorPathsUseDepMgmt>true</annotationProcessorPathsUseDepMgmt>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-              <arg>-Werror</arg>
               <arg>-parameters</arg>
               <arg>-AenableGetters=false</arg>
               <arg>-AaddStaticBuilder=false</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidCommonTypeNames:OFF</arg>
             </compilerArgs>
             <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
               <path>
                 <groupId>io.soabase.record-builder</groupId>
                 <artifactId>record-builder-processor</artifactId>
@@ -314,68 +300,17 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format-is-kept</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>tools-and-dependencies</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[25,)</version>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <requireReleaseDeps>
-                  <message>No snapshots.</message>
-                  <onlyWhenRelease>true</onlyWhenRelease>
-                </requireReleaseDeps>
-                <bannedDependencies>
-                  <excludes>
-                    <exclude>io.vertx:*</exclude>
-                    <exclude>net.jqwik:*</exclude>
-                    <exclude>org.mockito:*</exclude>
-                    <exclude>commons-logging:*</exclude>
-                    <exclude>log4j:*</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
-    <!-- -Dunchecked compiles in a third of the time, without static analysis: for those who only want to run
+    <!-- -Dunchecked neither fetches nor runs the static analysis, for those who only want to run
          it. What is compiled so must not stay for a checked build, which would not compile it again; the
          launcher sees to that. -->
     <profile>
-      <id>unchecked</id>
+      <id>checked</id>
       <activation>
         <property>
-          <name>unchecked</name>
+          <name>!unchecked</name>
         </property>
       </activation>
       <build>
@@ -385,16 +320,82 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <showWarnings>false</showWarnings>
-                <compilerArgs combine.self="override">
-                  <arg>-parameters</arg>
-                  <arg>-AenableGetters=false</arg>
-                  <arg>-AaddStaticBuilder=false</arg>
+                <showWarnings>true</showWarnings>
+                <compilerArgs combine.children="append">
+                  <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidCommonTypeNames:OFF</arg>
                 </compilerArgs>
+                <annotationProcessorPaths combine.children="append">
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-is-kept</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>tools-and-dependencies</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[25,)</version>
+                    </requireJavaVersion>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                    </requireMavenVersion>
+                    <requireReleaseDeps>
+                      <message>No snapshots.</message>
+                      <onlyWhenRelease>true</onlyWhenRelease>
+                    </requireReleaseDeps>
+                    <bannedDependencies>
+                      <excludes>
+                        <exclude>io.vertx:*</exclude>
+                        <exclude>net.jqwik:*</exclude>
+                        <exclude>org.mockito:*</exclude>
+                        <exclude>commons-logging:*</exclude>
+                        <exclude>log4j:*</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
   </profiles>

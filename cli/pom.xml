@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tamada</groupId>
     <artifactId>tamada</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>tamada-cli</artifactId>
   <name>Tamada :: cli</name>
@@ -107,29 +107,6 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- What the program is made of, for those who have to know: stage/sbom.json, in CycloneDX. -->
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/stage</outputDirectory>
-              <outputName>sbom</outputName>
-              <outputFormat>json</outputFormat>
-              <includeBomSerialNumber>false</includeBomSerialNumber>
-              <includeTestScope>false</includeTestScope>
-              <includeProvidedScope>false</includeProvidedScope>
-              <skipNotDeployed>false</skipNotDeployed>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -171,4 +148,37 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <!-- What the program is made of, for those who have to know: stage/sbom.json, in CycloneDX. -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/stage</outputDirectory>
+                  <outputName>sbom</outputName>
+                  <outputFormat>json</outputFormat>
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <includeTestScope>false</includeTestScope>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

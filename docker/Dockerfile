@@ -6,25 +6,16 @@
 
 ARG DEBIAN=trixie-slim
 
-# --- Java: the compiler, and a runtime of the few modules that the agent uses ------------------------
-FROM debian:${DEBIAN} AS java
-RUN apt-get update \
-    && apt-get install -y --no-install-recommends openjdk-25-jdk-headless ca-certificates binutils \
-    && rm -rf /var/lib/apt/lists/*
-COPY packaging/runtime /tmp/runtime
-RUN /tmp/runtime "$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")" /opt/java
-
-# --- The program, from this checkout -------------------------------------------------------------------
-FROM java AS program
-# `source` compiles it here; `stage` takes cli/target/stage, as ./tamada build has left it.
+# --- The program with its own Java, laid out as in the packages ------------------------------------------
+FROM debian:${DEBIAN} AS program
+# `source` compiles it here; `stage` takes target/layout, as ./tamada image has left it.
 ARG PROGRAM=source
 COPY . /source
 RUN if [ "$PROGRAM" = source ]; then \
-        cp /source/docker/authorities/*.crt /usr/local/share/ca-certificates/ 2>/dev/null; update-ca-certificates; \
-        apt-get update && apt-get install -y --no-install-recommends maven gcc libc6-dev && rm -rf /var/lib/apt/lists/* \
-        && cd /source && rm -rf ./*/target \
-        && mvn --batch-mode --no-transfer-progress --quiet package -pl cli -am -Dmaven.test.skip=true; \
-    fi && mv /source/cli/target/stage /program && rm -rf /source
+        apt-get update && apt-get install -y --no-install-recommends ca-certificates \
+        && { cp /source/docker/authorities/*.crt /usr/local/share/ca-certificates/ 2>/dev/null; update-ca-certificates; } \
+        && rm -rf /source/target && /source/tamada layout; \
+    fi && mv /source/target/layout/tamada /program && rm -f /program/tamada.aot
 
 # --- The node --------------------------------------------------------------------------------------------
 FROM debian:${DEBIAN}
@@ -42,17 +33,16 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
     && apt-get install -y --no-install-recommends \
         "postgresql-$PG_MAJOR" etcd-server etcd-client haproxy openssl curl ca-certificates libnss-extrausers \
     && apt-get clean \
-    && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/*
+    && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
+    && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete
 # Beside the program's own list of parts, /opt/tamada/sbom.json.
 RUN mkdir -p /opt/tamada && dpkg-query --show --showformat '${Package} ${Version} ${Architecture}\n' >/opt/tamada/packages.txt
 
-COPY --from=java /opt/java /opt/java
 COPY --from=program /program /opt/tamada
-COPY docker/jvm.options /opt/tamada/jvm.options
 COPY docker/tamada /usr/local/bin/tamada
 # What operators and scripts type stays what it was. A user id that a platform makes up, as OpenShift does, is in root's
 # group and in no list of users: what a node writes is that group's as well, and docker/tamada puts the user into another list.
-RUN ln -s tamada /usr/local/bin/patronictl \
+RUN ln -s tamada /usr/local/bin/patronictl && ln -s tamada/runtime /opt/java \
     && install -d -o postgres -g root -m 770 /var/lib/postgresql /run/tamada /srv/node \
     && install -d -o postgres -g root -m 775 /etc/patroni \
     && install -d -o postgres -m 3777 /run/postgresql /run/haproxy \

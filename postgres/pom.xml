@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tamada</groupId>
     <artifactId>tamada</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>tamada-postgres</artifactId>
   <name>Tamada :: postgres</name>

@@ -3,8 +3,9 @@ Version: %{tamada_version}
 Release: 1
 Summary: High availability for PostgreSQL
 License: See /usr/share/doc/tamada/copyright
-Requires: postgresql-server
-Recommends: etcd
+Requires: glibc >= %{glibc}, libstdc++, openssl, postgresql-server, util-linux, findutils
+# Red Hat itself has no package of etcd; the PostgreSQL project's repository has.
+Recommends: etcd, haproxy
 AutoReqProv: no
 
 %description
@@ -17,24 +18,24 @@ Tamada reads the configuration of Patroni and has the same REST API.
 %global __os_install_post %{nil}
 %global debug_package %{nil}
 %global _build_id_links none
+%global _binary_payload w9.zstdio
 
 %install
 cp -Rp %{source_root}/. %{buildroot}
 
 %post
-install -d -o root -g postgres -m 750 /etc/tamada
-if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi
-if [ "$1" = 1 ]; then
-    echo "tamada: nothing is started yet. Write /etc/tamada/tamada.yml (see: tamada generate-config), then: systemctl enable --now tamada"
-else
-    echo "tamada: agents that run are still those of the version before, until: systemctl restart tamada"
-fi
+if [ "$1" = 1 ]; then event=installed; else event=upgraded; fi
+/usr/lib/tamada/libexec/package-hook $event
+
+%preun
+if [ "$1" = 0 ]; then /usr/lib/tamada/libexec/package-hook removing; fi
 
 %postun
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi
 
 %files
 %defattr(-,root,root)
+%dir /etc/tamada
 /usr/bin/tamada
 /usr/lib/tamada
 /usr/lib/systemd/system/tamada.service

@@ -19,8 +19,6 @@ final class BareMachine implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    private static final String DEBIAN = "debian:trixie-slim";
-
     private final String name;
 
     private BareMachine(String name) {
@@ -29,10 +27,6 @@ final class BareMachine implements AutoCloseable {
 
     /// @param name of the container; one that an earlier run has left is removed.
     /// @param options of `docker run`, such as `--network`.
-    static BareMachine start(String name, String... options) {
-        return start(name, DEBIAN, List.of("sleep", "infinity"), options);
-    }
-
     static BareMachine start(String name, String image, List<String> command, String... options) {
         BareMachine machine = new BareMachine(name);
         machine.close();
@@ -44,14 +38,91 @@ final class BareMachine implements AutoCloseable {
         return machine;
     }
 
-    /// Installs the Debian package, with all that it depends on and recommends. No service of
-    /// theirs is started.
-    void installPackage() {
-        copy(shipped("*.deb"), "/tamada.deb");
-        run(
-                "printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d;"
-                        + " export DEBIAN_FRONTEND=noninteractive; apt-get -qq update &&"
-                        + " apt-get -qq install /tamada.deb 2>&1");
+    /// A machine that systemd runs, with what its packages start by themselves.
+    ///
+    /// @param packages of Debian; an image keeps them for the next time.
+    static BareMachine boot(String host, String suite, String packages) {
+        String image = "tamadatest-machine:%s-%x".formatted(suite, packages.hashCode());
+        String recipe =
+                """
+                FROM debian:%s-slim
+                RUN rm -f /usr/sbin/policy-rc.d && apt-get -qq update && DEBIAN_FRONTEND=noninteractive \\
+                    apt-get -qq install --no-install-recommends systemd dbus %s
+                """
+                        .formatted(suite, packages);
+        Launched.run(
+                Launched.As.CALLER,
+                Path.of("/"),
+                PATIENCE.multipliedBy(2),
+                List.of(
+                        "sh",
+                        "-c",
+                        "echo \"$0\" | docker build --quiet --tag $1 -",
+                        recipe,
+                        image));
+        BareMachine machine = new BareMachine("tamadatest-" + host);
+        machine.close();
+        docker(
+                "run",
+                "--detach",
+                "--name",
+                machine.name,
+                "--hostname",
+                host,
+                "--cap-add=SYS_ADMIN",
+                "--cgroupns=private",
+                "--tmpfs=/run",
+                "--env=container=docker",
+                image,
+                "sh",
+                "-c",
+                "mount -o remount,rw /sys/fs/cgroup; exec /lib/systemd/systemd");
+        machine.await("systemctl is-system-running", "running|degraded");
+        return machine;
+    }
+
+    /// Installs a Debian package, or upgrades to it.
+    String install(Path deb) {
+        copy(deb, "/tamada.deb");
+        return run(
+                "DEBIAN_FRONTEND=noninteractive apt-get -qq install --reinstall --no-install-recommends /tamada.deb");
+    }
+
+    void powerOff() {
+        docker("kill", name);
+    }
+
+    void powerOn() {
+        docker("start", name);
+    }
+
+    String address() {
+        return run("hostname -i").strip();
+    }
+
+    /// Runs a command until it prints something that matches.
+    void await(String command, String pattern) {
+        Pattern wanted = Pattern.compile(pattern, Pattern.DOTALL);
+        String _ =
+                Await.value(
+                        pattern + " from " + command,
+                        PATIENCE,
+                        () -> {
+                            String said = peek(command);
+                            return wanted.matcher(said).find()
+                                    ? new Await.Seen.Yes<>(said)
+                                    : new Await.Seen.NotYet<>(said + log());
+                        });
+    }
+
+    String log() {
+        return peek(
+                "journalctl --lines 40 --output cat --unit 'tamada*' --unit 'patroni*' --unit haproxy");
+    }
+
+    /// As the superuser, over the socket.
+    String sql(String command) {
+        return docker("exec", "--user", "postgres", name, "psql", "-Atc", command).strip();
     }
 
     /// @return what was made by `./tamada package`.

@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What a newcomer starts first, as it is shipped: each compose file, the demo in a container,
-/// and the package for Debian.
+/// What a newcomer starts first, as it is shipped: each compose file, and the demo in a container.
 @Shipped
 @Timeout(value = 9, unit = TimeUnit.MINUTES)
 class ShippedTest {
@@ -132,29 +131,5 @@ class ShippedTest {
     private static void press(BareMachine machine, String key, String answer) {
         machine.run("printf %s " + key + " >/tmp/keys");
         machine.awaitLog(Pattern.quote(answer));
-    }
-
-    @Test
-    void aPackageMakesANodeOfABareMachine() {
-        try (BareMachine machine = BareMachine.start("tamadatest-package")) {
-            machine.installPackage();
-            machine.run(
-                    "tamada generate-config --sample /etc/tamada/tamada.yml &&"
-                            + " chown postgres /etc/tamada/tamada.yml");
-            machine.runInBackground("root", "etcd", "--data-dir", "/tmp/etcd");
-            // As tamada.service does it.
-            machine.runInBackground("postgres", "tamada", "agent", "/etc/tamada/tamada.yml");
-            Duration _ =
-                    Await.until(
-                            "a leader",
-                            PATIENCE,
-                            () -> machine.peek("tamada list").contains("Leader | running"),
-                            () -> machine.peek("tamada list 2>&1; tamada doctor 2>&1"));
-            assertThat(machine.peek("tamada doctor")).doesNotContain("guard: unavailable");
-
-            machine.run("apt-get -qq purge tamada >/dev/null 2>&1");
-            assertThat(machine.run("ls /etc/tamada /var/lib/postgresql"))
-                    .contains("tamada.yml", "cluster1");
-        }
     }
 }

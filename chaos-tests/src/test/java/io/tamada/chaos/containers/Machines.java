@@ -1,0 +1,70 @@
+package io.tamada.chaos.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/// The machines of one test, `db1` and so on, which end with it.
+final class Machines implements AfterEachCallback {
+
+    static final String USUAL = "postgresql etcd-server haproxy";
+
+    /// In what `tamada list` prints.
+    static final String TWO_STREAM = "streaming.*streaming";
+
+    private final List<BareMachine> all = new ArrayList<>();
+
+    /// `-Dtamada.suite=bookworm` chooses another Debian.
+    List<BareMachine> boot(int count, String packages) {
+        while (all.size() < count) {
+            all.add(
+                    BareMachine.boot(
+                            "db" + (all.size() + 1),
+                            System.getProperty("tamada.suite", "trixie"),
+                            packages));
+        }
+        assertThat(all.getFirst().peek("command -v java; command -v cc; command -v git")).isEmpty();
+        return List.copyOf(all);
+    }
+
+    /// @return the line that `tamada setup` prints for the next node.
+    static String setUp(BareMachine machine, String line) {
+        long began = System.nanoTime();
+        String said = machine.peek(line);
+        Duration took = Duration.ofNanos(System.nanoTime() - began);
+        System.out.printf("tamada setup: %.1f s%n", took.toMillis() / 1e3);
+        assertThat(said).as(machine::log).containsPattern("(leads|streams) after");
+        assertThat(took).isLessThan(Duration.ofSeconds(60));
+        return said.lines().toList().getLast();
+    }
+
+    /// Does something while one session writes; the first error would end it.
+    ///
+    /// @param psql a command line that reaches the primary.
+    static void underWriter(BareMachine client, String psql, Runnable change) {
+        client.await(
+                psql + " -c 'DROP TABLE IF EXISTS beats; CREATE TABLE beats (at timestamptz)'",
+                "CREATE TABLE");
+        client.runInBackground(
+                "root",
+                "sh",
+                "-c",
+                "printf %s 'INSERT INTO beats VALUES (now()) \\watch 0.02' | "
+                        + psql
+                        + " >/dev/null 2>/tmp/writer; echo ended >>/tmp/writer");
+        String writes = psql + " -Atc \"SELECT max(at) > now() - interval '0.5 s' FROM beats\"";
+        client.await(writes, "^t");
+        change.run();
+        assertThat(client.run("cat /tmp/writer")).as(client::log).isEmpty();
+        client.await(writes, "^t");
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        all.forEach(BareMachine::close);
+    }
+}

@@ -1,0 +1,143 @@
+package io.tamada.chaos.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.chaos.Thorough;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The packages on machines that have neither JDK nor compiler nor git.
+@Shipped
+@Timeout(value = 12, unit = TimeUnit.MINUTES)
+class PackagesTest {
+
+    @RegisterExtension final Machines machines = new Machines();
+
+    private static final String ALL_VOTE = "OK +votes";
+
+    private final Path deb = BareMachine.shipped("*.deb");
+
+    @Test
+    void threeMachinesAreSetUpUpgradedKilledAndPurged() {
+        List<BareMachine> all = machines.boot(3, Machines.USUAL);
+        BareMachine first = all.getFirst();
+        BareMachine last = all.getLast();
+        String line = "tamada setup --cluster shop --superuser-password chosen";
+        for (BareMachine machine : all) {
+            assertThat(machine.install(deb)).contains("nothing is started yet");
+            line = Machines.setUp(machine, line) + " chosen";
+        }
+        first.await("tamada doctor", ALL_VOTE);
+        assertThat(
+                        first.sql(
+                                "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl"))
+                .isEqualTo("2");
+
+        String authority = "/var/lib/postgresql/tamada/shop.tamada/node/tls/authority.pem";
+        last.run(
+                "tamada haproxy-config --from https://localhost:8008 --ca-file %s --write-port 5000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
+                        .formatted(authority));
+        String psql =
+                "psql 'host=localhost port=5000 user=postgres password=chosen sslmode=verify-full sslrootcert=%s'"
+                        .formatted(authority);
+        Machines.underWriter(last, psql, () -> all.reversed().forEach(this::upgrade));
+        assertThat(first.run("tamada show-config")).contains("ttl: 5\n", "retry_timeout: 2\n");
+
+        first.powerOff();
+        last.await(psql + " -c 'INSERT INTO beats VALUES (now())'", "INSERT 0 1");
+        first.powerOn();
+        first.await("tamada list", Machines.TWO_STREAM);
+        first.await("tamada doctor", "^(OK [^\n]*\n)+$");
+
+        first.run("apt-get -qq purge tamada");
+        assertThat(first.run("ls /etc/tamada /var/lib/postgresql/tamada/shop /usr/lib").lines())
+                .contains("tamada.yml", "PG_VERSION")
+                .doesNotContain("postmaster.pid", "tamada");
+    }
+
+    private void upgrade(BareMachine machine) {
+        String said = machine.install(deb);
+        assertThat(said).as(machine::log).contains("PostgreSQL has run on");
+        System.out.println(said.lines().toList().getLast());
+    }
+
+    @Test
+    @Thorough
+    void aUserWithoutRootDoesTheSameWithTheTarball() {
+        List<BareMachine> all = machines.boot(3, Machines.USUAL);
+        BareMachine first = all.getFirst();
+        String unpack = "tar -xf /tamada.tar.gz && ";
+        String line = "tamada/bin/tamada setup --port 5440 --superuser-password chosen";
+        for (BareMachine machine : all) {
+            machine.run("useradd --create-home app");
+            machine.copy(BareMachine.shipped("*.tar.gz"), "/tamada.tar.gz");
+            line = Machines.setUp(machine, asUser(unpack + line)) + " chosen";
+        }
+        first.await(asUser("tamada/bin/tamada doctor"), ALL_VOTE);
+        Machines.underWriter(
+                first,
+                "psql 'host=localhost port=5440 user=postgres password=chosen'",
+                () ->
+                        all.reversed()
+                                .forEach(
+                                        one ->
+                                                one.run(
+                                                        asUser(
+                                                                unpack
+                                                                        + "tamada/bin/tamada restart-agent"))));
+
+        first.powerOff();
+        all.getLast().await(asUser("tamada/bin/tamada list"), "db[23][^\n]*Leader");
+        first.powerOn();
+        first.runInBackground(
+                "app",
+                "sh",
+                "-c",
+                "cd; tamada/libexec/tamada-init tamada/bin/tamada agent .config/tamada/tamada.yml");
+        first.await(asUser("tamada/bin/tamada list"), Machines.TWO_STREAM);
+        first.await(asUser("tamada/bin/tamada doctor"), "^(OK [^\n]*\n)+$");
+    }
+
+    private static String asUser(String line) {
+        return "runuser --login app -c '" + line + "'";
+    }
+
+    @Test
+    @Thorough
+    void aptBringsAllThatTheDemoNeeds() {
+        BareMachine machine = machines.boot(1, "").getFirst();
+        machine.copy(deb, "/tamada.deb");
+        machine.run("DEBIAN_FRONTEND=noninteractive apt-get -qq install /tamada.deb");
+        assertThat(machine.run("tamada demo --for 5s")).contains("Ready after");
+    }
+
+    @Test
+    @Thorough
+    void theRpmInstallsIntoARootOfItsOwn() {
+        BareMachine machine = machines.boot(1, "rpm").getFirst();
+        machine.copy(BareMachine.shipped("*.rpm"), "/tamada.rpm");
+        assertThat(machine.run("rpm -qp --requires --recommends /tamada.rpm"))
+                .contains("postgresql-server", "openssl", "glibc >= 2.", "etcd")
+                .doesNotContain("java");
+        // The scripts run in that root, and need a shell there.
+        machine.run("mkdir /own && cp --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') /own");
+        String rpm = "rpm --root /own --nodeps ";
+        assertThat(machine.run(rpm + "--install /tamada.rpm")).contains("nothing is started yet");
+        assertThat(machine.run("rpm --root /own -ql tamada"))
+                .contains(
+                        "tamada@.service",
+                        "tamada.1.gz",
+                        "completions/tamada",
+                        "tamada-guard",
+                        "tamada.aot",
+                        "copyright");
+        assertThat(machine.run("/own/usr/bin/tamada version")).startsWith("tamada ");
+        machine.run("touch /own/etc/tamada/tamada.yml && " + rpm + "--erase tamada");
+        assertThat(machine.run("find /own -path '*tamada*' -type f").lines())
+                .containsExactly("/own/etc/tamada/tamada.yml");
+    }
+}
