@@ -89,7 +89,7 @@ final class Calls {
         return switch (attempt(endpoint, call, patience)) {
             case Attempt.Answered<R>(R response) ->
                     judged(endpoint, call, call.answer().apply(response), tour);
-            case Attempt.Failed<R> failed -> failed(endpoint, call, failed, tour);
+            case Attempt.Failed<R> failed -> failed(endpoint, call, failed, tour, patience);
         };
     }
 
@@ -141,9 +141,13 @@ final class Calls {
 
     /// The reply, or null when the next endpoint is to be asked.
     private <A> @Nullable KvReply<A> failed(
-            Endpoint endpoint, Call<?, ?, A> call, Attempt.Failed<?> failed, EndpointRetry tour) {
+            Endpoint endpoint,
+            Call<?, ?, A> call,
+            Attempt.Failed<?> failed,
+            EndpointRetry tour,
+            Duration waited) {
         switch (failed.failure()) {
-            case TIMED_OUT -> endpoints.silent(endpoint, failed.reason());
+            case TIMED_OUT -> endpoints.late(endpoint, waited, failed.reason());
             case UNAVAILABLE, NO_LEADER, LEARNER -> endpoints.refusing(endpoint, failed.reason());
             case LEASE_NOT_FOUND -> {
                 return new KvReply.NotApplied<>(KvReply.Cause.LEASE_NOT_FOUND, failed.reason());

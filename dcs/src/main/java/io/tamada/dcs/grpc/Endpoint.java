@@ -6,6 +6,7 @@ import io.netty.handler.ssl.SslContext;
 import io.tamada.core.net.HostPort;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// One member of etcd as we reach it: its channel, and until when it is better avoided.
@@ -19,6 +20,7 @@ final class Endpoint {
     private @Nullable ManagedChannel channel;
     private @Nullable SslContext certificates;
     private boolean retired;
+    private final AtomicLong unansweredNanos = new AtomicLong();
     private volatile long avoidedUntilNanos = System.nanoTime();
     private volatile long clusterId;
     private volatile long term;
@@ -62,6 +64,7 @@ final class Endpoint {
 
     /// Ends the channel and every call on it; the next call opens another.
     synchronized void discard() {
+        unansweredNanos.set(0);
         if (channel != null) {
             channel.shutdownNow();
             channel = null;
@@ -89,7 +92,13 @@ final class Endpoint {
         clusterId = cluster;
         term = raftTerm;
         hasFailed = false;
+        unansweredNanos.set(0);
         fault = "";
+    }
+
+    /// @return how long calls have waited on this channel since its last answer.
+    Duration waitedInVain(Duration time) {
+        return Duration.ofNanos(unansweredNanos.addAndGet(time.toNanos()));
     }
 
     void failedWith(String reason) {

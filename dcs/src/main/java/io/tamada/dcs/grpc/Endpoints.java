@@ -22,6 +22,8 @@ final class Endpoints {
     /// An endpoint that did not answer may be stopped or cut off; asking again costs a timeout.
     private static final Duration AVOID_SILENT = Duration.ofSeconds(10);
 
+    private static final Duration CONNECTION_KEPT_FOR = Duration.ofSeconds(1);
+
     /// An endpoint that refuses says so at once; asking again costs little.
     private static final Duration AVOID_REFUSING = Duration.ofSeconds(1);
 
@@ -172,6 +174,16 @@ final class Endpoints {
             }
             ring = new Ring(ring.all(), index);
         }
+    }
+
+    /// With short times a call is given up after a third of a second, which a slow disk under etcd
+    /// explains. The connection stays at first: new TLS handshakes with every endpoint would take
+    /// the time that is left for a renewal.
+    void late(Endpoint endpoint, Duration waited, String reason) {
+        if (endpoint.waitedInVain(waited).compareTo(CONNECTION_KEPT_FOR) >= 0) {
+            endpoint.discard();
+        }
+        failed(endpoint, AVOID_SILENT, reason);
     }
 
     void silent(Endpoint endpoint, String reason) {

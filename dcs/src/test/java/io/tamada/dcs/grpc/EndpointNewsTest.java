@@ -159,4 +159,17 @@ final class EndpointNewsTest {
         second.isSilent(1);
         assertThat(said()).hasSize(1);
     }
+
+    @Test
+    void aConnectionOutlivesShortTimeoutsUntilTheyAddUp() {
+        Endpoint endpoint = first.ring.getFirst();
+        var channel = endpoint.channel();
+        Duration waited = Duration.ofMillis(600);
+        first.endpoints.late(endpoint, waited, "slow");
+        first.answers(0, 7, 1);
+        first.endpoints.late(endpoint, waited, "slow");
+        assertThat(channel.isShutdown()).isFalse();
+        first.endpoints.late(endpoint, waited, "slow");
+        assertThat(channel.isShutdown()).isTrue();
+    }
 }
