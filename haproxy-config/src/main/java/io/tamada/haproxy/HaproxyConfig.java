@@ -227,6 +227,9 @@ public final class HaproxyConfig {
             no log
             # A browser that stays open must not hold a slot for a day.
             timeout client 10s
+            .if feature(PROMEX)
+            http-request use-service prometheus-exporter if { path /metrics }
+            .endif
             stats enable
             stats uri /
             stats refresh 5s

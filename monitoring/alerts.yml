@@ -1,0 +1,135 @@
+# Alerts for Prometheus. The external label tamada_runbooks says where you publish the folder runbooks.
+groups:
+  - name: tamada
+    rules:
+      - alert: NoLeader
+        expr: max by (scope) (patroni_primary + patroni_standby_leader) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} has no primary"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/NoLeader.md'
+      - alert: TwoPrimaries
+        expr: count by (scope) (patroni_primary == 1) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} has two primaries"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/TwoPrimaries.md'
+      - alert: ClusterUnhealthy
+        expr: sum by (scope) (patroni_postgres_running) < 2 or 0 * max by (scope) (max_over_time(patroni_postgres_running[1h])) unless on (scope) patroni_postgres_running
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} has fewer than two running servers"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ClusterUnhealthy.md'
+      - alert: NoFailoverCandidate
+        expr: max by (scope) (tamada_failover_candidates) == 0 and max by (scope) (tamada_members) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "No standby of {{ $labels.scope }} could take over"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/NoFailoverCandidate.md'
+      - alert: ReplicationBroken
+        expr: min by (scope, node) (postgresql_replication_lag_bytes) < 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} does not replicate"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ReplicationBroken.md'
+      - alert: ReplicationLagHigh
+        expr: max by (scope, node) (postgresql_replication_lag_bytes) > 100e6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is more than 100 MB behind"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ReplicationLagHigh.md'
+      - alert: FailoverOccurred
+        expr: max by (scope) (patroni_failover_count) > min by (scope) (min_over_time(patroni_failover_count[10m]))
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.scope }} has failed over"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/FailoverOccurred.md'
+      - alert: FailoverFlapping
+        expr: max by (scope) (patroni_failover_count) - min by (scope) (min_over_time(patroni_failover_count[1h])) > 3
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} fails over again and again"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/FailoverFlapping.md'
+      - alert: etcdQuorumLost
+        expr: min by (scope) (time() - patroni_dcs_last_seen) > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No agent of {{ $labels.scope }} gets an answer from etcd"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdQuorumLost.md'
+      - alert: SyncStandbyMissing
+        expr: max by (scope) (tamada_sync_members) < max by (scope) (tamada_sync_members_wanted)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} has too few synchronous standbys"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/SyncStandbyMissing.md'
+      - alert: GuardMissing
+        expr: tamada_guard_ready == 0 unless tamada_watchdog_ready == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nothing would fence {{ $labels.name }} if its agent failed"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/GuardMissing.md'
+      - alert: StorageFailing
+        expr: tamada_storage_takes_writes == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.name }} takes no writes"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/StorageFailing.md'
+      - alert: DiskFillsSoon
+        expr: predict_linear(tamada_disk_free_bytes[1h], 86400) < 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.name }} will be full within a day"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/DiskFillsSoon.md'
+      - alert: SlotRetainsWal
+        expr: max by (scope, name) (tamada_slot_retained_bytes) > min by (scope, name) (tamada_disk_free_bytes) / 2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A slot on {{ $labels.name }} holds much WAL back"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/SlotRetainsWal.md'
+      - alert: PausedTooLong
+        expr: max by (scope) (patroni_is_paused) == 1
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.scope }} has been paused for two hours"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/PausedTooLong.md'
+      - alert: WebhookFailing
+        expr: sum by (scope, webhook) (rate(tamada_webhook_deliveries_total{result="failed"}[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The webhook {{ $labels.webhook }} takes no events"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WebhookFailing.md'
+      - alert: HAProxyBackendDown
+        expr: haproxy_backend_active_servers{proxy=~".*primary"} == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "HAProxy finds no primary"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/HAProxyBackendDown.md'
+      - alert: HAProxyHighLatency
+        expr: haproxy_backend_connect_time_average_seconds > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "HAProxy needs more than 100 ms to connect"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/HAProxyHighLatency.md'
+      - alert: PgBouncerPoolExhausted
+        expr: pgbouncer_pools_client_waiting > 10 or pgbouncer_pools_client_waiting_connections > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Clients wait for a connection to {{ $labels.database }}"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/PgBouncerPoolExhausted.md'

@@ -1,0 +1,8 @@
+# For compose/monitoring.yaml.
+global: {scrape_interval: 10s, evaluation_interval: 10s}
+rule_files: [alerts.yml]
+scrape_configs:
+  - job_name: tamada
+    dns_sd_configs: [{names: [node], type: A, port: 8008, refresh_interval: 10s}]
+  - job_name: haproxy
+    static_configs: [{targets: ["proxy:8404"]}]
