@@ -21,6 +21,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.standardwebhooks</groupId>
+      <artifactId>standardwebhooks</artifactId>
+      <version>1.3.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-cli</artifactId>
       <scope>test</scope>

@@ -1,17 +1,24 @@
 package io.tamada.agent;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.log.AgentLog;
+import io.tamada.agent.monitoring.AgentMonitoring;
 import io.tamada.agent.run.NodeServices;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.core.port.ControlStore;
+import io.tamada.dcs.codec.Secrets;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.rest.AgentFacts;
+import io.tamada.rest.Monitoring;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.control.PageRequests;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
+import io.tamada.rest.peer.WebQuestions;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's REST API, put together.
@@ -26,6 +33,7 @@ final class AgentApi {
             Shared shared,
             LinuxPostgresControl postgres,
             AgentJournal journal,
+            AgentMonitoring monitoring,
             ControlStore control,
             Runnable reload,
             @Nullable NodeServices node) {
@@ -36,7 +44,7 @@ final class AgentApi {
                         shared.probe,
                         shared.deadline,
                         shared.clock,
-                        facts(shared, journal));
+                        facts(shared, journal, monitoring));
         if (node != null) {
             reads.ofNode(node.greetings(), node::membership);
         }
@@ -60,16 +68,33 @@ final class AgentApi {
                                 shared.clock,
                                 shared.waker::wake,
                                 reload,
-                                shared.restarts)));
+                                shared.restarts,
+                                new PageRequests(
+                                        shared.snapshots,
+                                        new WebQuestions(
+                                                SettingsMapping.peers(shared.settings.get())),
+                                        () -> inspect(postgres)),
+                                monitoring.events()::commanded)));
     }
 
-    private static AgentFacts facts(Shared shared, AgentJournal journal) {
+    private static AgentFacts facts(Shared shared, AgentJournal journal, Monitoring monitoring) {
         AgentLog log = AgentLog.installed();
         return new AgentFacts(
                 shared::storeLastSeenEpochSeconds,
                 () -> log == null ? 0 : log.queueSize(),
                 () -> log == null ? 0 : log.recordsLost(),
                 journal.file()::latest,
-                journal.why());
+                journal.why(),
+                monitoring);
+    }
+
+    private static String inspect(LinuxPostgresControl postgres) {
+        ObjectNode all = postgres.inspection().read();
+        ArrayNode lines = all.putArray("agent_log");
+        AgentLog log = AgentLog.installed();
+        if (log != null) {
+            log.lastLines().forEach(lines::add);
+        }
+        return Secrets.hidden(all).toString();
     }
 }

@@ -44,7 +44,7 @@ final class Succession {
     }
 
     /// Called after every turn. A whole one follows the signal: it renews the lease and arms the
-    // guard.
+    /// guard.
     ///
     /// @return null to go on.
     Action.@Nullable Exit afterTurn() {

@@ -1,6 +1,8 @@
 package io.tamada.agent;
 
+import io.tamada.agent.events.EventKeeper;
 import io.tamada.agent.log.Critical;
+import io.tamada.agent.monitoring.AgentMonitoring;
 import io.tamada.agent.run.LateControlStore;
 import io.tamada.agent.run.LoopThread;
 import io.tamada.agent.run.NameCheck;
@@ -66,6 +68,7 @@ public final class Wiring {
     private final LinuxPostgresControl postgres;
     private final ClusterRecordFile record;
     private final AgentJournal journal;
+    private final AgentMonitoring monitoring;
     private final LateControlStore control = new LateControlStore();
     private final RestServer rest;
     private final Succession succession;
@@ -107,10 +110,13 @@ public final class Wiring {
                         shared::isRestarting,
                         shared::mayWrite);
         this.journal = new AgentJournal(beside);
+        this.monitoring = new AgentMonitoring(shared.settings, shared.clock, journal.why().terms());
         this.record =
                 new ClusterRecordFile(
                         beside, data, settings.scope(), settings.name(), shared.waker::wake);
-        this.rest = AgentApi.server(shared, postgres, journal, control, this::readAgain, node);
+        this.rest =
+                AgentApi.server(
+                        shared, postgres, journal, monitoring, control, this::readAgain, node);
         this.succession = new Succession(shared, data);
     }
 
@@ -213,7 +219,9 @@ public final class Wiring {
             var operators =
                     new PatroniControlStore(beside.kv(), settings.namespace(), settings.scope());
             control.connect(operators);
-            try (AgentJournal.InStore _ = journal.connect(settings.name(), operators)) {
+            try (AgentJournal.InStore _ = journal.connect(settings.name(), operators);
+                    EventKeeper events = monitoring.events()) {
+                events.start(operators);
                 return runLoop(etcd, SettingsMapping.profile(settled, postgres.identity()));
             }
         }
@@ -277,8 +285,17 @@ public final class Wiring {
         ClusterKeys keys = new ClusterKeys(settings.namespace(), settings.scope());
         etcd.watch(
                 keys.prefix(),
-                (key, before, after) -> keys.wakes(settings.name(), key, before, after),
-                shared.waker::wake);
+                (key, before, after) -> {
+                    if (key.equals(keys.eventsChanged)) {
+                        monitoring.events().changed();
+                    }
+                    return keys.wakes(settings.name(), key, before, after);
+                },
+                () -> {
+                    shared.waker.wake();
+                    // A watch that begins anew may have missed some.
+                    monitoring.events().changed();
+                });
     }
 
     private Action.@Nullable Exit endBy(NameCheck name) {
@@ -294,6 +311,7 @@ public final class Wiring {
     /// After every turn of the loop.
     private void observed(Snapshot snapshot) {
         journal.observed(snapshot);
+        monitoring.observed(snapshot);
         Member self = snapshot.self();
         postgres.leadsStandbyCluster(self != null && self.role() == MemberRole.STANDBY_LEADER);
         if (snapshot.decision().rule() == RuleId.LEADER_HANDS_OVER) {

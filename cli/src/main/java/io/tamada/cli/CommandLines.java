@@ -20,6 +20,7 @@ import io.tamada.cli.node.RecoverEtcdCommand;
 import io.tamada.cli.node.RestartAgentCommand;
 import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.query.QueryCommand;
+import io.tamada.cli.report.ReportCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.cli.view.EventsCommand;
@@ -28,6 +29,7 @@ import io.tamada.cli.view.ListCommand;
 import io.tamada.cli.view.MembershipCommand;
 import io.tamada.cli.view.ShowConfigCommand;
 import io.tamada.cli.view.TopologyCommand;
+import io.tamada.cli.view.WatchCommand;
 import io.tamada.cli.view.WhyCommand;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +61,8 @@ public final class CommandLines {
                 TopologyCommand.class,
                 HistoryCommand.class,
                 EventsCommand.class,
+                WatchCommand.class,
+                ReportCommand.class,
                 WhyCommand.class,
                 DoctorCommand.class,
                 MembershipCommand.class,

@@ -30,6 +30,12 @@ public final class ClusterKeys {
     final Bytes nodes;
     final Bytes turn;
 
+    /// Beside the cluster's prefix: every member reads all below it in every turn.
+    final Bytes events;
+
+    /// Written with the events and always empty, so that the watch of the prefix hears of them.
+    public final Bytes eventsChanged;
+
     public ClusterKeys(String namespace, String scope) {
         prefix = ("/" + namespace + "/" + scope + "/").replaceAll("/+", "/");
         leader = key("leader");
@@ -46,6 +52,8 @@ public final class ClusterKeys {
         configHistory = key("tamada/config_history");
         nodes = key(NODES);
         turn = key("tamada/turn");
+        eventsChanged = key("tamada/events_changed");
+        events = Bytes.utf8(prefix.substring(0, prefix.length() - 1) + ".tamada-events");
     }
 
     public Bytes prefix() {

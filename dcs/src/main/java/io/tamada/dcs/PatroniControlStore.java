@@ -8,6 +8,7 @@ import io.tamada.dcs.codec.ClusterViewCodec;
 import io.tamada.dcs.codec.ConfigHistory;
 import io.tamada.dcs.codec.LeaderTermsCodec;
 import io.tamada.dcs.codec.RequestCodec;
+import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
 import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
@@ -119,6 +120,8 @@ public final class PatroniControlStore implements ControlStore {
         if (all == null) {
             return new WriteOutcome.Unknown("etcd does not answer");
         }
+        // A user of etcd who may not touch it has never written it.
+        var _ = write(List.of(), new Op.Delete(keys.events), timeout);
         WriteOutcome outcome = new WriteOutcome.Done();
         for (int i = 0; i < all.size() && outcome instanceof WriteOutcome.Done; i += MOST_KEYS) {
             List<Op> deletes = new ArrayList<>();
@@ -128,6 +131,33 @@ public final class PatroniControlStore implements ControlStore {
             outcome = write(List.of(), deletes, timeout);
         }
         return outcome;
+    }
+
+    /// The cluster's events as they are stored.
+    ///
+    /// @param revision modification revision of the key; zero when it is absent.
+    public record Events(String json, long revision) {}
+
+    /// Null when the store does not answer.
+    public synchronized @Nullable Events events(Duration timeout) {
+        if (!(kv.range(new KeyRange.Key(keys.events), timeout)
+                instanceof KvReply.Answered<RangeAnswer>(RangeAnswer answer))) {
+            return null;
+        }
+        return answer.kvs().stream()
+                .map(key -> new Events(key.value().text(), key.modRevision()))
+                .findFirst()
+                .orElse(new Events("", 0));
+    }
+
+    /// Writes them if the key still has their revision.
+    public synchronized WriteOutcome replaceEvents(Events next, Duration timeout) {
+        return write(
+                List.of(new Compare.ModRevisionIs(keys.events, next.revision())),
+                List.of(
+                        new Op.Put(keys.events, Bytes.utf8(next.json()), 0),
+                        new Op.Put(keys.eventsChanged, Bytes.utf8(""), 0)),
+                timeout);
     }
 
     /// Who has led, the newest last.

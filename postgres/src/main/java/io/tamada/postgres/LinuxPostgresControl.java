@@ -37,6 +37,7 @@ import io.tamada.postgres.operation.ServerStart;
 import io.tamada.postgres.operation.ServerStop;
 import io.tamada.postgres.operation.StatusChanges;
 import io.tamada.postgres.operation.UnarchivedWal;
+import io.tamada.postgres.server.Inspection;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.LeaderTimelineQuery;
@@ -365,5 +366,9 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     /// The lease was given away because the server cannot be started.
     public void handedOver() {
         commands.later("role", instance.callbacks()::handedOver);
+    }
+
+    public Inspection inspection() {
+        return new Inspection(instance);
     }
 }

@@ -5,9 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -92,10 +90,10 @@ public final class RunningServer {
     ///     password, dbname, and those of TLS.
     public static Answer look(Map<String, String> words) {
         try (Connection connection = connect(words)) {
-            if (!"on".equals(one(connection, "SHOW is_superuser"))) {
+            if (!"on".equals(Sessions.one(connection, "SHOW is_superuser"))) {
                 return new Answer.Failed("The provided user does not have superuser privilege");
             }
-            return facts(text(one(connection, FACTS)));
+            return facts(text(Sessions.one(connection, FACTS)));
         } catch (SQLException | JsonProcessingException failed) {
             return new Answer.Failed(String.valueOf(failed.getMessage()));
         }
@@ -130,13 +128,6 @@ public final class RunningServer {
     /// @param json the answer to [#FACTS].
     public static Facts facts(String json) throws JsonProcessingException {
         return new ObjectMapper().readValue(json, Facts.class);
-    }
-
-    private static @Nullable String one(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(query)) {
-            return rows.next() ? rows.getString(1) : null;
-        }
     }
 
     private static String text(@Nullable String value) {

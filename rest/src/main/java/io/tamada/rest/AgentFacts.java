@@ -22,7 +22,8 @@ public record AgentFacts(
         LongSupplier logQueueSize,
         LongSupplier logRecordsLost,
         IntFunction<List<String>> events,
-        Why why) {
+        Why why,
+        Monitoring monitoring) {
 
     /// What explains the present.
     ///

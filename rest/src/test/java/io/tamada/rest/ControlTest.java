@@ -17,6 +17,8 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.control.ControlApi;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -521,5 +523,48 @@ class ControlTest {
         assertThat(command("POST", "/switchover", "{\"leader\":\"node-a\"}").status())
                 .isEqualTo(503);
         assertThat(command("PATCH", "/config", "{\"ttl\":20}").status()).isEqualTo(503);
+    }
+
+    @Test
+    void theDashboardGetsLogsAndOtherMembersOnlyByTheRulesOfTheApi() throws IOException {
+        String page = "Tamada-Operator: page";
+        String password = "Authorization: Basic dTpw";
+        assertThat(command("POST", "/ui/inspect", "{}").status())
+                .as("a form of another origin")
+                .isEqualTo(403);
+        world.login = new RestSettings.Login("u", "p");
+        for (String path : List.of("/ui/login", "/ui/inspect", "/ui/forward")) {
+            Wire.Reply refused = Wire.command(port, "POST", path, "{}", page);
+            assertThat(refused.status()).isEqualTo(401);
+            assertThat(refused.head()).doesNotContain("www-authenticate");
+        }
+        assertThat(Wire.command(port, "POST", "/ui/inspect", "{}", page, password).body())
+                .contains("agent_log");
+        assertThat(
+                        Wire.command(
+                                        port,
+                                        "POST",
+                                        "/ui/forward",
+                                        "{\"path\":\"/failsafe\"}",
+                                        page,
+                                        password)
+                                .status())
+                .isEqualTo(400);
+        assertThat(Wire.once(port, "GET", "/ui").head()).contains("text/html", "script-src 'self'");
+    }
+
+    @Test
+    void eventsBeginAfterTheCursor() throws IOException {
+        world.monitoring.events.addAll(
+                List.of(new Monitoring.Event(1, "1"), new Monitoring.Event(2, "2")));
+        assertThat(Wire.once(port, "GET", "/events?after=1").body()).isEqualTo("[2]");
+        assertThat(Wire.once(port, "GET", "/events/stream?after=x").status()).isEqualTo(400);
+        var stream =
+                URI.create("http://127.0.0.1:" + port + "/events/stream").toURL().openConnection();
+        stream.setRequestProperty("Last-Event-ID", "1");
+        stream.setReadTimeout(20_000);
+        try (InputStream in = stream.getInputStream()) {
+            assertThat(in.readNBytes(15)).asString().isEqualTo("id: 2\ndata: 2\n\n");
+        }
     }
 }

@@ -46,9 +46,11 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.rest.control.ConfigCheck;
 import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.control.PageRequests;
 import io.tamada.rest.control.RestartSchedule;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
+import io.tamada.rest.peer.WebQuestions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -358,6 +360,8 @@ public final class World implements TimeSource {
         return new FailsafeApi(this::settings, consent, probe, this, () -> consents++);
     }
 
+    public final FakeMonitoring monitoring = new FakeMonitoring();
+
     public ControlApi control() {
         TimeSource real = () -> new Monotonic(System.nanoTime());
         return new ControlApi(
@@ -387,7 +391,9 @@ public final class World implements TimeSource {
                         real,
                         () -> wakes++,
                         () -> reloads++,
-                        restarts));
+                        restarts,
+                        new PageRequests(snapshots, new WebQuestions(), () -> "{\"agent_log\":[]}"),
+                        _ -> {}));
     }
 
     public ReadApi api() {
@@ -408,6 +414,7 @@ public final class World implements TimeSource {
                         new AgentFacts.Why(
                                 () -> Instant.parse("2026-01-02T03:04:05Z"),
                                 () -> Instant.parse("2026-01-02T03:00:00Z"),
-                                () -> terms)));
+                                () -> terms),
+                        monitoring));
     }
 }

@@ -115,6 +115,7 @@ final class DemoRun {
 
     private int tell() throws DemoFailure, InterruptedException {
         long started = System.nanoTime();
+        screen.say("Dashboard: " + dashboard());
         ports.notices().forEach(screen::say);
         screen.say(
                 "Starting etcd, HAProxy and %d node(s) in %s"
@@ -363,6 +364,10 @@ final class DemoRun {
         return poll == null ? null : poll.last();
     }
 
+    private String dashboard() {
+        return "http://127.0.0.1:%d/ui".formatted(ports.rest().get(settings.nodes() - 1));
+    }
+
     private void introduce(Duration took) {
         String user =
                 "postgresql://%s:%s@127.0.0.1:"
@@ -371,6 +376,7 @@ final class DemoRun {
                 List.of(
                         "",
                         "Ready after %.1f s.".formatted(took.toMillis() / 1_000.0),
+                        "  dashboard   " + dashboard() + "; every node serves it on its REST port",
                         "  write       psql %s%d/demo".formatted(user, ports.write()),
                         "  read        psql %s%d/demo".formatted(user, ports.read()),
                         "  statistics  http://127.0.0.1:%d/".formatted(ports.statistics()),

@@ -26,7 +26,7 @@ public record LocalEtcdSettings(
 
     /// Nobody renews a lease while etcd elects, which takes up to twice the timeout. A quarter of
     /// the cluster's ttl has to be enough for that, or the death of etcd's leader stops the
-    // primary.
+    /// primary.
     public static LocalEtcdSettings forTtl(
             Path directory, NodeId id, String cluster, Duration ttl, boolean trustsLoopback) {
         long election =

@@ -75,7 +75,7 @@ public record Event(Instant at, Kind kind, Map<String, Object> fields) {
         }
     }
 
-    static String stamp(Instant at) {
+    public static String stamp(Instant at) {
         return STAMP.format(at);
     }
 

@@ -136,6 +136,10 @@ public final class AgentLog implements AutoCloseable {
         return queue.lost();
     }
 
+    public List<String> lastLines() {
+        return queue.lastLines();
+    }
+
     /// Writes what waits, for at most a second.
     @Override
     public void close() {

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -19,6 +20,9 @@ final class LogQueue extends Handler {
     /// How long the end of the process may be held up by a sink that does not take its lines.
     private static final Duration LONGEST_FAREWELL = Duration.ofSeconds(1);
 
+    private static final int LINES_KEPT = 50;
+    private static final int LONGEST_KEPT = 1000;
+
     private record Entry(LogRecord record, String message, String threadName) {}
 
     /// How lines look and where they go; replaced as one by a reload.
@@ -26,6 +30,7 @@ final class LogQueue extends Handler {
 
     private final Object lock = new Object();
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
+    private final ArrayDeque<String> last = new ArrayDeque<>();
     private final SimpleFormatter formatter = new SimpleFormatter();
     private final Thread writer = new Thread(this::writeAll, "log");
     private Output output;
@@ -65,6 +70,21 @@ final class LogQueue extends Handler {
     int size() {
         synchronized (lock) {
             return waiting.size() + (writing ? 1 : 0);
+        }
+    }
+
+    private void remember(String line) {
+        synchronized (lock) {
+            if (last.size() == LINES_KEPT) {
+                last.removeFirst();
+            }
+            last.add(line.substring(0, Math.min(line.length(), LONGEST_KEPT)));
+        }
+    }
+
+    List<String> lastLines() {
+        synchronized (lock) {
+            return List.copyOf(last);
         }
     }
 
@@ -147,7 +167,9 @@ final class LogQueue extends Handler {
 
     private void write(Entry entry, Output to, long unreported) {
         try {
-            to.sink().write(to.layout().line(entry.record(), entry.message(), entry.threadName()));
+            String line = to.layout().line(entry.record(), entry.message(), entry.threadName());
+            remember(line);
+            to.sink().write(line);
             if (unreported > 0) {
                 LogRecord note = new LogRecord(Level.WARNING, "");
                 note.setLoggerName(LogQueue.class.getName());

@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /// A file beside the data that says that `tamada restart-agent` answers health checks on the
-// agent's
-/// port. It counts while that command holds its lock. The successor removes it once it answers.
+/// agent's port. It counts while that command holds its lock. The successor removes it once it
+/// answers.
 public record StandInMark(Path file) {
 
     public static StandInMark of(Path dataDirectory) {

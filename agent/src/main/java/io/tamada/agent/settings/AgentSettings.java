@@ -40,6 +40,7 @@ public record AgentSettings(
                 .bootstrap(bootstrap)
                 .postgresql(postgresql.reloadedInto(running.postgresql))
                 .tags(tags)
+                .tamada(running.tamada.withWebhooks(tamada.webhooks()))
                 .log(log)
                 .build();
     }

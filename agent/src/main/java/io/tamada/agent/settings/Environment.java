@@ -12,8 +12,18 @@ final class Environment {
 
     private static final String PREFIX = "PATRONI_";
 
-    /// The one setting that Patroni does not have.
-    private static final String GUARD = "TAMADA_GUARD";
+    /// The settings that Patroni does not have.
+    private static final Map<String, Variable> OWN =
+            new TreeMap<>(
+                    Map.of(
+                            "TAMADA_GUARD",
+                            new Variable("tamada.guard", Kind.SCALAR),
+                            "TAMADA_WEBHOOK_URL",
+                            new Variable("tamada.webhooks.default.url", Kind.TEXT),
+                            "TAMADA_WEBHOOK_FORMAT",
+                            new Variable("tamada.webhooks.default.format", Kind.TEXT),
+                            "TAMADA_WEBHOOK_SECRET",
+                            new Variable("tamada.webhooks.default.secret", Kind.TEXT)));
 
     /// How the text of a variable becomes a value.
     private enum Kind {
@@ -43,11 +53,16 @@ final class Environment {
 
     YamlValue.Mapping read(Map<String, String> environment) {
         YamlValue.Mapping tree = new YamlValue.Mapping(new Origin("environment", 0), Map.of());
-        String guard = environment.getOrDefault(GUARD, "");
-        if (!guard.isEmpty()) {
-            Origin origin = Origin.environment(GUARD);
-            YamlValue value = value(new Variable("", Kind.SCALAR), guard, origin);
-            YamlValue.Mapping one = at("tamada.guard", value, origin);
+        for (Map.Entry<String, Variable> own : OWN.entrySet()) {
+            String text = environment.getOrDefault(own.getKey(), "");
+            Origin origin = Origin.environment(own.getKey());
+            YamlValue.Mapping one =
+                    text.isEmpty()
+                            ? null
+                            : at(
+                                    own.getValue().path(),
+                                    value(own.getValue(), text, origin),
+                                    origin);
             tree = one == null ? tree : tree.overlaidWith(one);
         }
         for (Map.Entry<String, String> entry : new TreeMap<>(environment).entrySet()) {

@@ -10,8 +10,7 @@ import java.util.Map;
 public record NewCluster(int ttl, Synchronous synchronous) {
 
     /// The shortest that holds on a busy machine and through an election in etcd;
-    // docs/benchmarks.md
-    /// has the measurement.
+    /// docs/benchmarks.md has the measurement.
     public static final int USUAL_TTL = 5;
 
     /// For nodes on different continents.

@@ -260,7 +260,8 @@ public final class SettingsReader {
                 new TamadaSettings(
                         guardMode(section),
                         NodeReader.read(section, nodesEtcd),
-                        nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()));
+                        nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
+                        Webhook.read(section.section("webhooks")));
         section.warnAboutTheRest();
         return tamada;
     }

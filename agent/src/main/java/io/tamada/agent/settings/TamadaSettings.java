@@ -10,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 ///     when the lease runs out; `automatic` when it is not said.
 /// @param node null where this machine is no whole node.
 /// @param joins whether it is for another node to create the cluster.
-public record TamadaSettings(FencingStatus.Mode guard, @Nullable Node node, boolean joins) {
+public record TamadaSettings(
+        FencingStatus.Mode guard, @Nullable Node node, boolean joins, List<Webhook> webhooks) {
+
+    TamadaSettings withWebhooks(List<Webhook> others) {
+        return new TamadaSettings(guard, node, joins, others);
+    }
 
     /// This machine is a whole node: it looks after its certificates, and after etcd where the file
     /// names none.

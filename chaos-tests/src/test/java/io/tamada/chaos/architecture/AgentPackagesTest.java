@@ -26,6 +26,8 @@ class AgentPackagesTest {
                     "agent.journal",
                     "agent.etcd",
                     "agent.run",
+                    "agent.events",
+                    "agent.monitoring",
                     "agent",
                     "agent.node",
                     "agent.demo");

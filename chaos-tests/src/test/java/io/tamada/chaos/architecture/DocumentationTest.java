@@ -129,7 +129,10 @@ class DocumentationTest {
                     @Override
                     public FileVisitResult preVisitDirectory(
                             Path directory, BasicFileAttributes a) {
-                        return directory.getFileName().toString().matches("target|\\.(build|git)")
+                        return directory
+                                        .getFileName()
+                                        .toString()
+                                        .matches("target|node_modules|\\.(build|git)")
                                 ? FileVisitResult.SKIP_SUBTREE
                                 : FileVisitResult.CONTINUE;
                     }

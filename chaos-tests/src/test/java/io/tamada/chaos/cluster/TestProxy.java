@@ -17,17 +17,20 @@ public final class TestProxy {
 
     private final Launched process;
     private final int writePort;
+    private final int statisticsPort;
 
-    private TestProxy(Launched process, int writePort) {
+    private TestProxy(Launched process, int writePort, int statisticsPort) {
+        this.statisticsPort = statisticsPort;
         this.process = process;
         this.writePort = writePort;
     }
 
     static TestProxy start(Path directory, List<TestNode> nodes) {
         int writePort = Ports.free();
+        int statisticsPort = Ports.free();
         Path config = directory.resolve("haproxy.cfg");
         try {
-            Files.writeString(config, render(directory, nodes, writePort));
+            Files.writeString(config, render(directory, nodes, writePort, statisticsPort));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -38,10 +41,11 @@ public final class TestProxy {
                         directory.resolve("haproxy.log"),
                         Map.of(),
                         List.of("/usr/sbin/haproxy", "-db", "-f", config.toString()));
-        return new TestProxy(process, writePort);
+        return new TestProxy(process, writePort, statisticsPort);
     }
 
-    private static String render(Path directory, List<TestNode> nodes, int writePort) {
+    private static String render(
+            Path directory, List<TestNode> nodes, int writePort, int statisticsPort) {
         List<ProxyMember> members = new ArrayList<>();
         for (TestNode node : nodes) {
             members.add(
@@ -52,7 +56,7 @@ public final class TestProxy {
                 ProxySettings.defaults()
                         .withListen(
                                 new ProxySettings.Listen(
-                                        "127.0.0.1", writePort, Ports.free(), Ports.free()))
+                                        "127.0.0.1", writePort, Ports.free(), statisticsPort))
                         .withRuntimeSocket(directory.resolve("haproxy.sock"));
         return HaproxyConfig.render(settings, ProxySlots.of(members, members.size()));
     }
@@ -63,5 +67,9 @@ public final class TestProxy {
 
     void kill() {
         process.kill();
+    }
+
+    int statisticsPort() {
+        return statisticsPort;
     }
 }

@@ -128,7 +128,7 @@ class MovingInTest {
     }
 
     /// `-Dtamada.earlier=A,B` names packages, or directories with a build that a script `run`
-    // starts.
+    /// starts.
     static Stream<Path> earlierBuilds() {
         return Stream.of(System.getProperty("tamada.earlier", "").split(",")).map(Path::of);
     }

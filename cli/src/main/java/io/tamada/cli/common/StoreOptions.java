@@ -159,7 +159,8 @@ public final class StoreOptions {
         };
     }
 
-    private @Nullable Path place() {
+    /// The file that counts; null for none.
+    public @Nullable Path place() {
         if (file != null) {
             return file;
         }

@@ -1,10 +1,13 @@
 package io.tamada.cli.view;
 
+import io.tamada.agent.events.ClusterEvent;
+import io.tamada.agent.events.EventLog;
 import io.tamada.agent.journal.Journal;
 import io.tamada.agent.journal.JournalFile;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.Format;
 import io.tamada.cli.common.FormatOption;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.StoreCommand;
@@ -50,6 +53,15 @@ public final class EventsCommand extends StoreCommand {
             description = "From the disk of this node, whether or not its agent runs.")
     private boolean fromFile;
 
+    @Option(
+            names = "--cluster",
+            description =
+                    "What has happened to the cluster as a whole, as webhooks get it: an event a line, with -f json an object.")
+    private boolean ofCluster;
+
+    @Option(names = "--follow", description = "As --cluster, and go on as events come.")
+    private boolean follows;
+
     @Mixin private FormatOption output = new FormatOption();
 
     @Override
@@ -58,6 +70,10 @@ public final class EventsCommand extends StoreCommand {
             throw new StoreOptions.Failure(
                     ExitCodes.BAD_CONFIGURATION,
                     "--lines: found " + lines + ", expected a number from 1");
+        }
+        if (ofCluster || follows) {
+            showCluster(store.settings());
+            return;
         }
         EventRows rows = new EventRows();
         if (fromFile) {
@@ -70,6 +86,32 @@ public final class EventsCommand extends StoreCommand {
             }
         }
         print(rows.write(output.format(), lines));
+    }
+
+    private void showCluster(StoreSettings settings) throws StoreOptions.Failure {
+        if (fromFile || !(output.format().isForPeople() || output.format() == Format.JSON)) {
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--cluster, --follow: found --file or another format, expected lines or -f json");
+        }
+        EventLog log = ClusterEvents.read(settings);
+        List<ClusterEvent> wanted = log.events().stream().filter(this::isWanted).toList();
+        wanted.stream().skip(Math.max(0, wanted.size() - lines)).forEach(this::show);
+        if (follows) {
+            ClusterEvents.follow(settings, log, this::show);
+        }
+    }
+
+    private boolean isWanted(ClusterEvent event) {
+        return names.isEmpty() || names.contains(event.member());
+    }
+
+    private void show(ClusterEvent event) {
+        if (isWanted(event)) {
+            print(
+                    (output.format() == Format.JSON ? event.json() : ClusterEvents.line(event))
+                            + "\n");
+        }
     }
 
     private void readFile(StoreOptions store, EventRows rows) throws StoreOptions.Failure {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /// Takes out of a dynamic configuration what nobody should read in a history: values whose name
 /// says so, and passwords inside commands, connection strings and URLs.
-final class Secrets {
+public final class Secrets {
 
     private static final String HIDDEN = "***";
 
@@ -36,7 +36,7 @@ final class Secrets {
     private Secrets() {}
 
     /// The same document without them, its members in the order of their names.
-    static JsonNode hidden(JsonNode node) {
+    public static JsonNode hidden(JsonNode node) {
         return switch (node) {
             case ObjectNode object -> {
                 ObjectNode copy = Json.object();
@@ -64,7 +64,7 @@ final class Secrets {
         };
     }
 
-    static String hidden(String text) {
+    public static String hidden(String text) {
         String assigned = ASSIGNED.matcher(text).replaceAll("$1" + HIDDEN);
         return IN_URL.matcher(assigned)
                 .replaceAll(url -> url.group(3).isEmpty() ? "$0" : "$1" + HIDDEN + "@");

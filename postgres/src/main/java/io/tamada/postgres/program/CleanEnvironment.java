@@ -38,6 +38,8 @@ public final class CleanEnvironment {
                     "POSTGRES_REPLICATION_PASSWORD",
                     "CLUSTER_SECRET",
                     "RESTAPI_PASSWORD",
+                    "TAMADA_WEBHOOK_URL",
+                    "TAMADA_WEBHOOK_SECRET",
                     "LOCATION_API_URLS");
 
     private CleanEnvironment() {}

@@ -406,4 +406,12 @@ public final class Sessions {
                         + message
                 : server + " as \"" + role.name() + "\": " + message;
     }
+
+    /// The first value of the first row; null when there is none.
+    public static @Nullable String one(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            return rows.next() ? rows.getString(1) : null;
+        }
+    }
 }

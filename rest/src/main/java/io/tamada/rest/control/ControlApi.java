@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,10 +33,13 @@ public final class ControlApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlApi.class);
     private static final int LONGEST_NAME = 60;
+    private static final String PAGE = "/ui/";
 
     /// @param settings as they are now; a reload may change them.
     /// @param wake wakes the loop.
     /// @param reload reads the configuration file again.
+    /// @param onCommand hears who asks for what. Changes of the configuration have their own
+    ///     history.
     public record Ports(
             Supplier<RestSettings> settings,
             SnapshotBoard snapshots,
@@ -46,7 +50,9 @@ public final class ControlApi {
             TimeSource time,
             Runnable wake,
             Runnable reload,
-            RestartSchedule restarts) {}
+            RestartSchedule restarts,
+            PageRequests page,
+            Consumer<Author> onCommand) {}
 
     /// A command as it came.
     ///
@@ -111,6 +117,20 @@ public final class ControlApi {
     }
 
     public Reply answer(Request request) {
+        if (!request.path().startsWith(PAGE)) {
+            return admit(request);
+        }
+        // A page of another origin cannot send a header.
+        if (request.operator() == null) {
+            return Reply.sentence(403, "the header " + OPERATOR_HEADER + " is expected");
+        }
+        Reply reply = admit(request);
+        // The page has a form of its own for the password.
+        reply.headers().remove("WWW-Authenticate");
+        return reply;
+    }
+
+    private Reply admit(Request request) {
         return switch (admission.judge(
                 new Visitor(request.from(), request.certified(), request.authorization()))) {
             case Verdict.Admitted(Caller caller) -> run(request, caller);
@@ -127,7 +147,13 @@ public final class ControlApi {
     }
 
     private Reply run(Request request, Caller caller) {
+        if (!request.path().startsWith(PAGE) && !request.path().equals("/config")) {
+            ports.onCommand().accept(request.author());
+        }
         return switch (request.method() + " " + request.path()) {
+            case "POST /ui/login" -> Reply.json(200, "{}");
+            case "POST /ui/inspect" -> Reply.json(200, ports.page().inspection().get());
+            case "POST /ui/forward" -> withBody(request, b -> ports.page().forward(request, b));
             case "POST /switchover" ->
                     withBody(
                             request, b -> leaders.post(LeaderRequests.Action.SWITCHOVER, b, now()));

@@ -58,7 +58,8 @@ final class Metrics {
         return this;
     }
 
-    byte[] bytes() {
-        return text.toString().getBytes(StandardCharsets.UTF_8);
+    /// @param more families that somebody else has written.
+    byte[] bytes(String more) {
+        return text.append(more).toString().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.rest.document;
 
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.loop.Snapshot;
@@ -9,6 +10,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
+import io.tamada.rest.Monitoring;
 import io.tamada.rest.health.HealthFacts.SyncRole;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -22,7 +24,11 @@ public final class MetricsDocument {
     private MetricsDocument() {}
 
     /// @param term the write deadline, or null when this member does not lead.
-    public static byte[] of(StatusFacts facts, WriteDeadline.@Nullable Term term, Monotonic now) {
+    public static byte[] of(
+            StatusFacts facts,
+            WriteDeadline.@Nullable Term term,
+            Monotonic now,
+            Monitoring monitoring) {
         Metrics metrics =
                 new Metrics(
                         Metrics.label("scope", facts.header().scope())
@@ -33,7 +39,8 @@ public final class MetricsDocument {
         replication(metrics, facts);
         cluster(metrics, facts);
         tamada(metrics, facts, term, now);
-        return metrics.bytes();
+        ClusterMetrics.write(metrics, facts, monitoring.past());
+        return metrics.bytes(monitoring.meters());
     }
 
     private static void patroni(Metrics metrics, StatusFacts facts) {
@@ -53,6 +60,10 @@ public final class MetricsDocument {
         metrics.gauge(
                 "patroni_primary",
                 "1 if this member runs as the primary, 0 otherwise.",
+                facts.role().equals("primary"));
+        metrics.gauge(
+                "patroni_master",
+                "The name of patroni_primary before Patroni 4.",
                 facts.role().equals("primary"));
         metrics.gauge(
                 "patroni_standby_leader",
@@ -146,6 +157,21 @@ public final class MetricsDocument {
                 facts.dcsLastSeen());
         metrics.gauge(
                 "patroni_is_paused", "1 if the cluster is paused, 0 otherwise.", facts.paused());
+        Snapshot snapshot = facts.snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        metrics.gauge(
+                "patroni_failsafe_mode_enabled",
+                "1 if failsafe mode is configured, 0 otherwise.",
+                snapshot != null && snapshot.config().failsafeMode());
+        metrics.gauge(
+                "patroni_failsafe_member",
+                "1 if the failsafe key lists this member, 0 otherwise.",
+                view != null
+                        && view.failsafe().urls().containsKey(facts.header().member().value()));
+        metrics.gauge(
+                "patroni_failover_priority",
+                "The tag failover_priority of this member.",
+                facts.header().tags().failoverPriority());
     }
 
     private static void tamada(

@@ -12,6 +12,10 @@ public record Answer(int status, ContentType type, byte[] body, @Nullable String
 
     public enum ContentType {
         JSON("application/json"),
+        HTML("text/html; charset=utf-8"),
+        SCRIPT("text/javascript; charset=utf-8"),
+        STYLE("text/css; charset=utf-8"),
+        EVENTS("text/event-stream"),
         METRICS("text/plain; version=0.0.4; charset=utf-8");
 
         private final String header;

@@ -74,7 +74,17 @@ final class CommandController {
         return response;
     }
 
-    @Post(uris = {"/switchover", "/failover", "/restart", "/reload", "/reinitialize"})
+    @Post(
+            uris = {
+                "/switchover",
+                "/failover",
+                "/restart",
+                "/reload",
+                "/reinitialize",
+                "/ui/login",
+                "/ui/forward",
+                "/ui/inspect"
+            })
     @ExecuteOn(TaskExecutors.IO)
     HttpResponse<byte[]> post(HttpRequest<?> request, @Body @Nullable String body) {
         return answer(request, body);

@@ -12,6 +12,7 @@ import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.ProbeBoard.Reading;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.AgentFacts;
+import io.tamada.rest.Monitoring;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.document.ClusterDocument;
 import io.tamada.rest.document.DocumentHeader;
@@ -28,6 +29,7 @@ import io.tamada.rest.health.HealthRules;
 import io.tamada.rest.health.HealthVerdict;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,13 @@ public final class ReadApi {
     private static final Duration DEMAND_LIMIT = Duration.ofSeconds(1);
 
     private static final int USUAL_EVENTS = 100;
+    private static final int MOST_STREAMS = 32;
+
+    static final String CURSOR = "[0-9]{1,18}";
+    static final Answer NO_CURSOR = Answer.error(400, "after: expected the seq of an event, or 0");
+    static final Answer STREAM_HEAD = new Answer(200, Answer.ContentType.EVENTS, new byte[0], null);
+
+    final Semaphore streams = new Semaphore(MOST_STREAMS);
 
     private final DocumentHeader header;
     private final SnapshotBoard snapshots;
@@ -100,6 +109,8 @@ public final class ReadApi {
             }
             case Route.Document(var kind) -> document(kind, target);
             case Route.Greeting() -> greeting(target);
+            case Route.Page(var file) -> file.answer();
+            case Route.Stream() -> STREAM_HEAD;
         };
     }
 
@@ -142,7 +153,8 @@ public final class ReadApi {
 
     private Answer document(Route.Kind kind, Target target) {
         if (kind == Route.Kind.EVENTS) {
-            return events(target.query().get("limit"));
+            String after = target.query().get("after");
+            return after == null ? events(target.query().get("limit")) : clusterEvents(after);
         }
         Moment moment = moment();
         HealthFacts health = moment.health();
@@ -152,9 +164,10 @@ public final class ReadApi {
                     new Answer(
                             200,
                             Answer.ContentType.METRICS,
-                            MetricsDocument.of(status(health), moment.term(), health.now()),
+                            MetricsDocument.of(
+                                    status(health), moment.term(), health.now(), monitoring()),
                             null);
-            case CLUSTER, HISTORY -> stored(kind, health, 503);
+            case CLUSTER, HISTORY, OVERVIEW -> stored(kind, health, 503);
             case CONFIG, FAILSAFE -> stored(kind, health, 502);
             case WHY ->
                     health.snapshot() == null
@@ -163,6 +176,21 @@ public final class ReadApi {
                                     200, WhyDocument.of(header, health.snapshot(), agent.why()));
             case EVENTS -> throw new AssertionError(kind);
         };
+    }
+
+    Monitoring monitoring() {
+        return agent.monitoring();
+    }
+
+    private Answer clusterEvents(String after) {
+        return after.matches(CURSOR)
+                ? Answer.json(
+                        200,
+                        SmallDocuments.events(
+                                monitoring().eventsAfter(Long.parseLong(after)).stream()
+                                        .map(Monitoring.Event::json)
+                                        .toList()))
+                : NO_CURSOR;
     }
 
     private Answer events(@Nullable String limit) {
@@ -187,6 +215,14 @@ public final class ReadApi {
         }
         return switch (kind) {
             case CLUSTER -> Answer.json(200, ClusterDocument.of(header, snapshot, view, nodes));
+            case OVERVIEW ->
+                    Answer.json(
+                            200,
+                            monitoring()
+                                    .overview(
+                                            snapshot,
+                                            ClusterDocument.of(header, snapshot, view, nodes))
+                                    .getBytes(StandardCharsets.UTF_8));
             case HISTORY -> Answer.json(200, SmallDocuments.history(view.history()));
             case FAILSAFE ->
                     snapshot.config().failsafeMode()

@@ -26,6 +26,8 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.health.HealthCheck;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -63,6 +65,7 @@ final class RequestGate extends ChannelDuplexHandler {
     record Late(Duration limit) {}
 
     private static final Route.Read STATUS = new Route.Document(Route.Kind.STATUS);
+    private static final Route.Read PRIMARY = new Route.Health(HealthCheck.PRIMARY);
     private static final int LOOK_AGAIN_MILLIS = 2;
 
     private final ReadApi api;
@@ -134,6 +137,14 @@ final class RequestGate extends ChannelDuplexHandler {
                             ? Answer.error(400, "the path or a parameter has a broken escape")
                             : Answer.error(404, "there is nothing at " + target.path()));
         } else if (isRead(method)) {
+            if (route.read() instanceof Route.Stream && method.equals(HttpMethod.GET)) {
+                stream(context, request, target);
+                return;
+            }
+            if (PRIMARY.equals(route.read())
+                    && context.channel().remoteAddress() instanceof InetSocketAddress proxy) {
+                api.monitoring().checkedBy(proxy.getAddress());
+            }
             if (STATUS.equals(route.read()) && isAgent(request)) {
                 commandRunning = true;
                 connection.commanded();
@@ -156,6 +167,22 @@ final class RequestGate extends ChannelDuplexHandler {
             super.channelRead(context, request);
         } else {
             respond(context, request, Answer.notAllowed(route, method.name()));
+        }
+    }
+
+    private void stream(ChannelHandlerContext context, HttpRequest request, Target target) {
+        String after =
+                request.headers().get("Last-Event-ID", target.query().getOrDefault("after", "0"));
+        if (!after.matches(ReadApi.CURSOR)) {
+            respond(context, request, ReadApi.NO_CURSOR);
+        } else if (!api.streams.tryAcquire()) {
+            respond(context, request, Answer.error(503, "too many streams are open"));
+        } else {
+            closing = true;
+            connection.commanded();
+            new EventStream(context, api.monitoring(), Long.parseLong(after))
+                    .start(response(request, ReadApi.STREAM_HEAD).headers(), api.streams::release);
+            ReferenceCountUtil.release(request);
         }
     }
 
@@ -288,6 +315,9 @@ final class RequestGate extends ChannelDuplexHandler {
         headers.set(
                 HttpHeaderNames.CONTENT_LENGTH,
                 Integer.toString(bodiless ? 0 : answer.body().length));
+        if (answer.type() == Answer.ContentType.HTML) {
+            headers.set(HttpHeaderNames.CONTENT_SECURITY_POLICY, PageFile.POLICY);
+        }
         if (answer.allow() != null) {
             headers.set(HttpHeaderNames.ALLOW, answer.allow());
         }

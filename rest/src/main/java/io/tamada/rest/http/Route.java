@@ -21,7 +21,14 @@ public record Route(@Nullable Read read, List<String> commands) {
     /// How nodes recognise each other; only there when the agent is a whole node.
     public record Greeting() implements Read {}
 
+    /// A file of the dashboard.
+    public record Page(PageFile file) implements Read {}
+
+    /// The cluster's events as they happen.
+    public record Stream() implements Read {}
+
     public enum Kind {
+        OVERVIEW,
         STATUS,
         CLUSTER,
         HISTORY,
@@ -60,6 +67,12 @@ public record Route(@Nullable Read read, List<String> commands) {
             case "/cluster" -> document(Kind.CLUSTER);
             case "/history" -> document(Kind.HISTORY);
             case "/events" -> document(Kind.EVENTS);
+            case "/events/stream" -> new Route(new Stream(), List.of());
+            case "/ui" -> page(PageFile.HTML);
+            case "/ui/app.js" -> page(PageFile.SCRIPT);
+            case "/ui/app.css" -> page(PageFile.STYLE);
+            case "/ui/overview" -> document(Kind.OVERVIEW);
+            case "/ui/login", "/ui/forward", "/ui/inspect" -> new Route(null, List.of("POST"));
             case "/why" -> document(Kind.WHY);
             case "/metrics" -> document(Kind.METRICS);
             case "/config" -> document(Kind.CONFIG, "PATCH", "PUT");
@@ -69,6 +82,10 @@ public record Route(@Nullable Read read, List<String> commands) {
             case "/failover", "/reload", "/reinitialize" -> new Route(null, List.of("POST"));
             default -> null;
         };
+    }
+
+    private static Route page(PageFile file) {
+        return new Route(new Page(file), List.of());
     }
 
     private static Route health(HealthCheck check) {

@@ -38,11 +38,21 @@ final class PeerRequest {
     /// @param path null for the path of the URL.
     /// @param authorization the header of that name; null for none.
     /// @param body null for none.
+    /// @param operator in whose name it is asked; null for the agent's own.
     record Question(
             String method,
             @Nullable String path,
             @Nullable String authorization,
-            @Nullable String body) {
+            @Nullable String body,
+            @Nullable String operator) {
+
+        Question(
+                String method,
+                @Nullable String path,
+                @Nullable String authorization,
+                @Nullable String body) {
+            this(method, path, authorization, body, null);
+        }
 
         static final Question STATUS = new Question("GET", null, null, null);
     }
@@ -149,6 +159,11 @@ final class PeerRequest {
         request.append("User-Agent: ").append(USER_AGENT).append("\r\n");
         if (asked.authorization() != null) {
             request.append("Authorization: ").append(asked.authorization()).append("\r\n");
+        }
+        if (asked.operator() != null) {
+            request.append("Tamada-Operator: ")
+                    .append(asked.operator().replaceAll("[^ -~]", "?"))
+                    .append("\r\n");
         }
         byte[] body =
                 asked.body() == null ? new byte[0] : asked.body().getBytes(StandardCharsets.UTF_8);

@@ -3,8 +3,9 @@ package io.tamada.rest.peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Asks web servers that are no members of ours, each once and all at the same time.
+/// Asks web servers, each once and all at the same time, and leaves their answers as they are.
 public final class WebQuestions {
 
     public sealed interface Outcome {
@@ -31,7 +32,32 @@ public final class WebQuestions {
                 }
             };
 
-    private final PeerRound round = new PeerRound(null);
+    private final PeerRound round;
+
+    /// For servers that are no members of ours.
+    public WebQuestions() {
+        this.round = new PeerRound(null);
+    }
+
+    /// For members.
+    public WebQuestions(PeerTls tls) {
+        this.round = new PeerRound(tls);
+    }
+
+    /// Passes an operator's command on to a member, with the operator's own credentials.
+    public Outcome post(
+            String apiUrl,
+            String path,
+            @Nullable String authorization,
+            String operator,
+            Duration timeout) {
+        return round.ask(
+                        List.of(new PeerRound.Target("member", apiUrl)),
+                        new PeerRequest.Question("POST", path, authorization, "{}", operator),
+                        timeout,
+                        READING)
+                .getFirst();
+    }
 
     /// @param urls with path and query; one outcome for each, in their order.
     public List<Outcome> get(List<String> urls, Duration timeout) {

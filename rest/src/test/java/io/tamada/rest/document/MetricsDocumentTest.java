@@ -38,7 +38,8 @@ class MetricsDocumentTest {
                         MetricsDocument.of(
                                 StatusDocumentTest.facts(world, 0),
                                 world.deadline.current(),
-                                world.now),
+                                world.now,
+                                world.monitoring),
                         StandardCharsets.UTF_8);
         assertThat(text).endsWith("\n");
         Map<String, Double> samples = new LinkedHashMap<>();

@@ -1,0 +1,223 @@
+package io.tamada.agent.events;
+
+import io.tamada.agent.run.Waker;
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.Webhook;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.codec.ConfigHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this member's copy of the [EventLog], and writes the log while this member speaks for the
+/// cluster. A thread of its own does that: the loop only leaves its snapshot here.
+public final class EventKeeper implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventKeeper.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
+    private static final int WAITING_LIMIT = 100;
+
+    private record Turn(Snapshot snapshot, Takeover takeover) {}
+
+    private final Supplier<AgentSettings> settings;
+    private final Waker waker = new Waker();
+    private final Queue<UnaryOperator<EventLog>> edits = new ArrayBlockingQueue<>(WAITING_LIMIT);
+    private final Deliveries deliveries;
+    private volatile @Nullable Turn turn;
+    private volatile @Nullable EventLog log;
+    private volatile boolean stale = true;
+    private volatile boolean closed;
+    private long revision;
+    private boolean warned;
+
+    /// @param onDelivery hears the webhook's name, and whether an attempt has succeeded.
+    public EventKeeper(Supplier<AgentSettings> settings, BiConsumer<String, Boolean> onDelivery) {
+        this.settings = settings;
+        this.deliveries = new Deliveries(settings.get().scope(), this::edit, onDelivery);
+    }
+
+    public void start(PatroniControlStore store) {
+        Thread.ofPlatform().name("events").daemon().start(() -> work(store));
+    }
+
+    public EventLog log() {
+        return Objects.requireNonNullElse(log, EventLog.EMPTY);
+    }
+
+    /// Counts of before would be zero, and rise with the first reading.
+    public boolean hasRead() {
+        return log != null;
+    }
+
+    /// Called by the loop's thread, after each turn.
+    public void observed(Snapshot snapshot) {
+        Turn last = turn;
+        turn = new Turn(snapshot, (last == null ? Takeover.NONE : last.takeover()).after(snapshot));
+        waker.wake();
+    }
+
+    /// The key in etcd may have changed.
+    public void changed() {
+        stale = true;
+        waker.wake();
+    }
+
+    /// Somebody has given this member a command.
+    public void commanded(ConfigChange.Author author) {
+        String self = settings.get().name().value();
+        ClusterEvent event =
+                ClusterEvent.of(EventKind.COMMAND, self, author.how() + " was sent to " + self)
+                        .withActor(author.by());
+        edit(all -> all.plus(List.of(event), Instant.ofEpochMilli(author.atEpochMillis())));
+    }
+
+    private void edit(UnaryOperator<EventLog> edit) {
+        boolean _ = edits.offer(edit);
+        waker.wake();
+    }
+
+    private void work(PatroniControlStore store) {
+        Changes changes = new Changes(new StoredCauses(store));
+        try {
+            while (!closed) {
+                Turn now = turn;
+                if (now != null && now.snapshot().storeFailure() == null) {
+                    step(store, changes, now);
+                }
+                boolean _ = waker.sleep(LONGEST_SLEEP);
+            }
+        } catch (InterruptedException ending) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// A thread that dies ends the agent, and events are not worth that.
+    private void step(PatroniControlStore store, Changes changes, Turn now) {
+        try {
+            if (!stale || read(store)) {
+                update(store, changes, now);
+            }
+        } catch (RuntimeException bug) {
+            if (!closed) {
+                LOG.error("keeping the events has failed, which is a bug; going on", bug);
+            }
+        }
+    }
+
+    private boolean read(PatroniControlStore store) {
+        stale = false;
+        PatroniControlStore.Events stored = store.events(PATIENCE);
+        if (stored == null) {
+            stale = true;
+            if (!warned) {
+                LOG.info(
+                        "etcd does not give the events; a user of etcd needs the key SCOPE.tamada-events for them");
+            }
+            warned = true;
+            return false;
+        }
+        if (log == null || stored.revision() != revision) {
+            log = EventLog.of(stored.json());
+        }
+        revision = stored.revision();
+        return true;
+    }
+
+    private void update(PatroniControlStore store, Changes changes, Turn now) {
+        List<Webhook> hooks = settings.get().tamada().webhooks();
+        List<UnaryOperator<EventLog>> waiting = List.copyOf(edits);
+        EventLog next = log();
+        for (UnaryOperator<EventLog> edit : waiting) {
+            next = edit.apply(next);
+        }
+        boolean speaks = speaks(now.snapshot().view(), settings.get().name());
+        if (speaks) {
+            // Keys that were copied from another etcd bring revisions that mean nothing here.
+            Told told = next.told().withRevision(Math.min(next.told().revision(), revision));
+            next =
+                    changes.apply(
+                            next.withTold(told).knowing(hooks),
+                            now.snapshot(),
+                            now.takeover(),
+                            Instant.now());
+        } else {
+            changes.forget();
+        }
+        if (next.equals(log())) {
+            waiting.forEach(edits::remove);
+            deliveries.offer(speaks ? hooks : List.of(), next);
+            return;
+        }
+        WriteOutcome outcome =
+                store.replaceEvents(
+                        new PatroniControlStore.Events(next.json(), revision), PATIENCE);
+        stale = true;
+        if (outcome instanceof WriteOutcome.Done) {
+            waiting.forEach(edits::remove);
+            waker.wake();
+        }
+    }
+
+    /// The leader speaks. Where there is none, or a Patroni, the Tamada with the first name does.
+    static boolean speaks(@Nullable ClusterView view, MemberName self) {
+        if (view == null) {
+            return false;
+        }
+        Member leader = view.leaderMember();
+        if (leader != null && leader.isTamada()) {
+            return leader.name().equals(self);
+        }
+        return view.members().stream()
+                .filter(Member::isTamada)
+                .map(Member::name)
+                .min(Comparator.naturalOrder())
+                .filter(self::equals)
+                .isPresent();
+    }
+
+    private record StoredCauses(PatroniControlStore store) implements Changes.Causes {
+        @Override
+        public LeaderTerm.@Nullable Turn endOf(long epoch) {
+            PatroniControlStore.Terms terms = store.leaderTerms(PATIENCE);
+            for (LeaderTerm term : terms == null ? List.<LeaderTerm>of() : terms.all()) {
+                if (term.epoch() == epoch) {
+                    return term.ended();
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public @Nullable ConfigChange lastConfigChange() {
+            ConfigHistory history = store.noteConfig(Instant.now(), PATIENCE);
+            return history == null || history.changes().isEmpty()
+                    ? null
+                    : history.changes().getLast();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        waker.wake();
+    }
+}

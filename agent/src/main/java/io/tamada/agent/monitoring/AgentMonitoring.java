@@ -1,0 +1,137 @@
+package io.tamada.agent.monitoring;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.events.EventKeeper;
+import io.tamada.agent.run.SettingsMapping;
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.port.TimeSource;
+import io.tamada.core.time.Monotonic;
+import io.tamada.rest.Monitoring;
+import io.tamada.rest.control.Body;
+import io.tamada.rest.peer.WebQuestions;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Events, meters and overview of one agent, fed by the turns of its loop.
+public final class AgentMonitoring implements Monitoring {
+
+    private static final int MOST_PROXIES = 16;
+    private static final Duration PROXY_SHOWN_FOR = Duration.ofMinutes(1);
+
+    private final Supplier<AgentSettings> settings;
+    private final TimeSource clock;
+    private final Supplier<List<LeaderTerm>> terms;
+    private final EventKeeper events;
+    private final LiveMembers live;
+    private final Trend trend = new Trend();
+    private final Map<InetAddress, Monotonic> proxies = new ConcurrentHashMap<>();
+    private volatile @Nullable Meters meters;
+
+    public AgentMonitoring(
+            Supplier<AgentSettings> settings, TimeSource clock, Supplier<List<LeaderTerm>> terms) {
+        this.settings = settings;
+        this.clock = clock;
+        this.terms = terms;
+        this.events = new EventKeeper(settings, this::delivered);
+        this.live = new LiveMembers(new WebQuestions(SettingsMapping.peers(settings.get())));
+    }
+
+    public EventKeeper events() {
+        return events;
+    }
+
+    /// Called by the loop's thread, after each turn.
+    public void observed(Snapshot turn) {
+        events.observed(turn);
+        trend.observed(turn);
+        Meters ready = meters;
+        if (ready != null) {
+            ready.observed(turn);
+        } else if (turn.ticks() == 1) {
+            // Loading the library must hold up neither the loop nor a health check.
+            Thread.ofPlatform()
+                    .name("meters")
+                    .daemon()
+                    .start(() -> meters = new Meters(settings.get(), events, turn));
+        }
+    }
+
+    private void delivered(String webhook, boolean succeeded) {
+        Meters ready = meters;
+        if (ready != null) {
+            ready.delivered(webhook, succeeded);
+        }
+    }
+
+    @Override
+    public List<Monitoring.Event> eventsAfter(long seq) {
+        return events.log().after(seq).stream()
+                .map(event -> new Monitoring.Event(event.seq(), event.json()))
+                .toList();
+    }
+
+    @Override
+    public @Nullable Past past() {
+        return events.hasRead()
+                ? new Past(
+                        events.log().count(EventKind.FAILOVER),
+                        events.log().told().members().keySet())
+                : null;
+    }
+
+    @Override
+    public String meters() {
+        Meters ready = meters;
+        return ready == null ? "" : ready.scrape();
+    }
+
+    @Override
+    public void checkedBy(InetAddress proxy) {
+        if (proxies.size() < MOST_PROXIES || proxies.containsKey(proxy)) {
+            proxies.put(proxy, clock.now());
+        }
+    }
+
+    @Override
+    public String overview(Snapshot turn, byte[] cluster) {
+        Monotonic now = clock.now();
+        ClusterView view = Objects.requireNonNull(turn.view());
+        ObjectNode all =
+                Objects.requireNonNull(Body.parse(new String(cluster, StandardCharsets.UTF_8)));
+        new Overview(turn, view, events.log(), live.latest(view.members())).addTo(all);
+        all.put("time", Instant.now().toString())
+                .put(
+                        "age_ms",
+                        Objects.requireNonNullElse(turn.viewAt(), now).until(now).toMillis());
+        all.put("needs_password", settings.get().rest().authentication() != null);
+        for (LeaderTerm term : terms.get()) {
+            if (view.leader() != null && term.epoch() == view.leader().createRevision()) {
+                all.put("since", term.began().at());
+            }
+        }
+        ArrayNode etcd = all.putArray("etcd");
+        settings.get().etcd3().hosts().forEach(host -> etcd.add(host.toString()));
+        ArrayNode asking = all.putArray("proxies");
+        proxies.values().removeIf(at -> at.plus(PROXY_SHOWN_FOR).isBefore(now));
+        proxies.forEach(
+                (address, at) ->
+                        asking.addObject()
+                                .put("address", address.getHostAddress())
+                                .put("age_ms", at.until(now).toMillis()));
+        trend.write(all.putArray("trend"), now);
+        return all.toString();
+    }
+}

@@ -1,0 +1,242 @@
+package io.tamada.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.standardwebhooks.Webhook;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// One failover as Prometheus, a webhook, a stream and the commands tell it.
+class MonitoringTest {
+
+    @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String SECRET = "whsec_b25seS1mb3ItdGhpcy10ZXN0LTAxMjM0";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /// What promtool dislikes, and why it stays.
+    private static final Map<String, String> EXCUSED =
+            Map.of(
+                    "patroni_(xlog_.*location|postgres_timeline) counter metrics should have.*",
+                            "Patroni's names and types",
+                    "patroni_failover_count .*_count.*", "boards ask for this name");
+
+    private final List<JsonNode> received = new CopyOnWriteArrayList<>();
+    private volatile boolean receiverIsUp;
+
+    @Test
+    void everyAlertHasItsTestAndItsRunbook() throws IOException {
+        Launched.run(
+                Launched.As.CALLER,
+                TestPrometheus.SHIPPED,
+                PATIENCE,
+                List.of("promtool", "test", "rules", "alerts.test.yml"));
+        assertThat(found("alert: (\\w+)", "alerts.yml"))
+                .isNotEmpty()
+                .isEqualTo(found("alertname: (\\w+)", "alerts.test.yml"))
+                .isEqualTo(found("/(\\w+)[.]md", "alerts.yml"))
+                .allSatisfy(
+                        name ->
+                                assertThat(
+                                                TestPrometheus.SHIPPED.resolve(
+                                                        "runbooks/" + name + ".md"))
+                                        .exists());
+    }
+
+    private static List<String> found(String pattern, String file) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(TestPrometheus.SHIPPED.resolve(file)))
+                .results()
+                .map(one -> one.group(1))
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void everybodyHearsOfTheFailoverThatHasKilledTheSender() throws Exception {
+        TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes());
+        String hook =
+                "\ntamada: {webhooks: {ops: {url: 'http://127.0.0.1:%d/private-path', secret: %s}}}\n"
+                        .formatted(receiver(), SECRET);
+        cluster.nodes().forEach(node -> node.editConfig(text -> text + hook));
+        TestPrometheus prometheus = CLUSTERS.closing(new TestPrometheus(cluster));
+        TestNode old = cluster.start().awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
+        TestNode other = cluster.others(old).getFirst();
+        awaitBoard(prometheus, cluster);
+        for (String metric :
+                found(
+                        "\\b((?:patroni|postgresql|haproxy|tamada)_(?!runbooks)\\w+)",
+                        "alerts.yml")) {
+            prometheus.awaitData(metric);
+        }
+        checkScrape(cluster, old);
+        Launched stream =
+                follow(
+                        cluster,
+                        "stream",
+                        "curl",
+                        "-sN",
+                        "http://127.0.0.1:" + other.restPort() + "/events/stream");
+        String launcher = AgentProgram.launcher().toString();
+        Launched events =
+                follow(
+                        cluster,
+                        "events",
+                        launcher,
+                        "events",
+                        "--follow",
+                        "-c",
+                        other.configFile().toString());
+        Launched watch =
+                follow(cluster, "watch", launcher, "watch", "-c", other.configFile().toString());
+
+        old.killHard();
+        receiverIsUp = true;
+        String story =
+                cluster.awaitPrimaryOtherThan(old, PATIENCE).name()
+                        + " took over from "
+                        + old.name();
+        for (Launched follower : List.of(stream, events, watch)) {
+            Await.until(story, PATIENCE, () -> follower.output().contains(story), follower::output);
+        }
+        prometheus.awaitData("ALERTS{alertname='FailoverOccurred'}");
+        prometheus.awaitData(
+                "ALERTS{alertname='ReplicationBroken', node='%s'}".formatted(old.name()));
+        Await.until(
+                "the death at the webhook",
+                PATIENCE,
+                () -> kinds().contains("node_unhealthy"),
+                received::toString);
+        old.start();
+        Await.until(
+                "the return at the webhook",
+                PATIENCE,
+                () -> kinds().contains("node_recovered"),
+                received::toString);
+        assertThat(kinds())
+                .containsSubsequence(
+                        "leader_changed",
+                        "replica_added",
+                        "replica_added",
+                        "failover",
+                        "leader_changed",
+                        "promoted",
+                        "node_unhealthy");
+        prometheus.awaitData("absent(ALERTS{severity='critical'})");
+        awaitBoard(prometheus, cluster);
+
+        assertThat(cluster.tamada("report", "--failover"))
+                .contains(story, "ran out", "| promote |", old.name() + " is back");
+        checkArchive(cluster);
+    }
+
+    /// Answers 503 until it is up, and takes only what the public library verifies.
+    private int receiver() throws IOException {
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/private-path",
+                exchange -> {
+                    try (exchange) {
+                        String body =
+                                new String(
+                                        exchange.getRequestBody().readAllBytes(),
+                                        StandardCharsets.UTF_8);
+                        new Webhook(SECRET).verify(body, exchange.getRequestHeaders());
+                        exchange.sendResponseHeaders(
+                                receiverIsUp && received.add(JSON.readTree(body)) ? 204 : 503, -1);
+                    } catch (Exception refused) {
+                        throw new IOException(refused);
+                    }
+                });
+        server.start();
+        CLUSTERS.closing(() -> server.stop(0));
+        return server.getAddress().getPort();
+    }
+
+    private List<String> kinds() {
+        return received.stream()
+                .map(event -> event.path("type").asText().replace("io.tamada.", ""))
+                .toList();
+    }
+
+    private static Launched follow(TestCluster cluster, String name, String... line) {
+        Launched follower =
+                Launched.start(
+                        Launched.As.CALLER,
+                        cluster.directory(),
+                        cluster.directory().resolve(name + ".log"),
+                        Map.of(),
+                        List.of(line));
+        CLUSTERS.closing(follower::kill);
+        return follower;
+    }
+
+    private static void awaitBoard(TestPrometheus prometheus, TestCluster cluster)
+            throws IOException {
+        List<String> queries =
+                JSON.readTree(TestPrometheus.SHIPPED.resolve("grafana.json").toFile())
+                        .findValuesAsText("expr");
+        assertThat(queries).isNotEmpty();
+        queries.forEach(query -> prometheus.awaitData(query.replace("$scope", cluster.scope())));
+    }
+
+    /// Names, types and labels are a promise; `leader.metrics` has them.
+    private static void checkScrape(TestCluster cluster, TestNode leader) throws IOException {
+        String scrape = leader.rest("/metrics").body();
+        Files.writeString(cluster.directory().resolve("scrape"), scrape);
+        String complaints =
+                Launched.run(
+                        Launched.As.CALLER,
+                        cluster.directory(),
+                        PATIENCE,
+                        List.of("sh", "-c", "promtool check metrics <scrape; true"));
+        assertThat(complaints.lines())
+                .allMatch(line -> EXCUSED.keySet().stream().anyMatch(line::matches));
+        // PostgreSQL tells the lag in seconds only while something is written.
+        List<String> shape =
+                scrape.lines()
+                        .filter(
+                                line ->
+                                        !line.startsWith("# HELP")
+                                                && !line.contains("tamada_replication_lag_seconds"))
+                        .map(line -> line.replaceAll("=\"[^\"]*\"|(?<=}) .*", ""))
+                        .distinct()
+                        .toList();
+        Files.write(Path.of("target/leader.metrics"), shape);
+        assertThat(shape)
+                .as("as in target/leader.metrics")
+                .containsExactlyInAnyOrderElementsOf(
+                        Files.readAllLines(Path.of("src/test/resources/leader.metrics")));
+    }
+
+    private static void checkArchive(TestCluster cluster) throws IOException {
+        Path file = cluster.directory().resolve("report.zip");
+        cluster.tamada("report", "--output", file.toString());
+        StringBuilder all = new StringBuilder();
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
+            while (zip.getNextEntry() != null) {
+                all.append(new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(all)
+                .contains("data_dir", "took over from", "database system is ready", "[L610]")
+                .doesNotContain(Sql.PASSWORD, Sql.REPLICATION_PASSWORD, SECRET, "private-path");
+    }
+}

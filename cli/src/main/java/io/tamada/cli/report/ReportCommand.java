@@ -1,0 +1,199 @@
+package io.tamada.cli.report;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.events.ClusterEvent;
+import io.tamada.agent.journal.Journal;
+import io.tamada.agent.journal.JournalFile;
+import io.tamada.agent.run.Version;
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.agent.settings.TextFile;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.MemberApi;
+import io.tamada.cli.common.StoreCommand;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.cli.view.ClusterEvents;
+import io.tamada.cli.view.MembersAlone;
+import io.tamada.core.member.Member;
+import io.tamada.core.port.ControlStore;
+import io.tamada.postgres.os.FileFailure;
+import io.tamada.postgres.server.Inspection;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Collects what somebody needs who was not there. What cannot be had is noted in its place: a
+/// report is wanted when things are broken.
+@Command(
+        name = "report",
+        description =
+                "Write one archive for a bug report: configuration without secrets, states, events, journals, versions, last log lines.",
+        footer = {
+            "",
+            "Example: tamada -c CONFIG.yml report",
+            "Example: tamada -c CONFIG.yml report --failover"
+        })
+public final class ReportCommand extends StoreCommand {
+
+    @Option(
+            names = "--failover",
+            description = "Print the story of the last failover instead, as Markdown.")
+    private boolean failover;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE",
+            description = "Default: tamada-report-TIME.zip, here.")
+    private @Nullable Path output;
+
+    private final Map<String, String> files = new TreeMap<>();
+
+    private interface Source {
+        String read() throws Failure, IOException;
+    }
+
+    @Override
+    public void run(StoreOptions store) throws Failure {
+        StoreSettings settings = store.settings();
+        String scope = StoreOptions.scope(null, settings);
+        if (failover) {
+            String story = FailoverStory.of(scope, ClusterEvents.read(settings));
+            if (story == null) {
+                throw new Failure(1, "no failover is among the last events of " + scope);
+            }
+            print(story);
+            return;
+        }
+        ofThisNode(store);
+        MemberApi api = new MemberApi(settings);
+        for (Member member : members(store, scope)) {
+            ofMember(api, member);
+        }
+        Path file =
+                output != null
+                        ? output
+                        : Path.of(
+                                "tamada-report-"
+                                        + Instant.now().toString().replaceAll("[-:]|[.].*", "")
+                                        + ".zip");
+        write(file);
+        print(
+                "Wrote %s. Passwords are blotted out; logs may quote data, so read it before you pass it on.%n"
+                        .formatted(file));
+    }
+
+    private void ofThisNode(StoreOptions store) {
+        add(
+                "versions.txt",
+                () ->
+                        "tamada %s%nJava %s%nLinux %s %s%n"
+                                .formatted(
+                                        Version.text(),
+                                        Runtime.version(),
+                                        System.getProperty("os.version"),
+                                        System.getProperty("os.arch")));
+        Path file = store.place();
+        if (file != null) {
+            add("configuration.json", () -> Redaction.configuration(TextFile.read(file)));
+        }
+        AgentSettings agent = store.agent();
+        if (agent != null) {
+            Path data = agent.postgresql().dataDirectory();
+            add(
+                    "journal.json",
+                    () ->
+                            JournalFile.latest(PostgresSettings.beside(data), Journal.SHOWN)
+                                    .toString());
+            add("server.log", () -> String.join("\n", Inspection.lastLines(data)));
+        }
+    }
+
+    private List<Member> members(StoreOptions store, String scope) {
+        try {
+            StoreOptions.Cluster cluster = StoreOptions.read(store.settings(), scope);
+            ControlStore.StoredConfig config = cluster.seen().config();
+            add("dynamic-configuration.json", () -> config == null ? "{}" : config.json());
+            add(
+                    "events.json",
+                    () ->
+                            ClusterEvents.read(store.settings()).events().stream()
+                                    .map(ClusterEvent::json)
+                                    .toList()
+                                    .toString());
+            return cluster.view().members();
+        } catch (Failure failure) {
+            add("etcd.txt", () -> String.valueOf(failure.getMessage()));
+            return Objects.requireNonNullElse(MembersAlone.of(store), List.of());
+        }
+    }
+
+    private void ofMember(MemberApi api, Member member) {
+        String folder =
+                "member-" + URLEncoder.encode(member.name().value(), StandardCharsets.UTF_8) + "/";
+        MemberApi.Answer status = api.get(member, "/patroni");
+        add(folder + "status.json", status::text);
+        if (status.status() == 0) {
+            return;
+        }
+        Map.of(
+                        "cluster.json",
+                        "/cluster",
+                        "why.json",
+                        "/why",
+                        "journal.json",
+                        "/events?limit=" + Journal.SHOWN,
+                        "metrics.txt",
+                        "/metrics")
+                .forEach((name, path) -> add(folder + name, () -> api.get(member, path).text()));
+        MemberApi.Answer inside = api.send(member, "POST", "/ui/inspect", "{}");
+        ObjectNode logs = inside.json();
+        add(
+                folder + "logs.json",
+                () ->
+                        logs == null
+                                ? inside.text()
+                                : logs.retain("agent_log", "server_log").toString());
+    }
+
+    private void add(String name, Source source) {
+        try {
+            files.put(name, Redaction.text(source.read()));
+        } catch (Failure | IOException failure) {
+            files.put(name, "It cannot be read: " + failure.getMessage());
+        }
+    }
+
+    private void write(Path file) throws Failure {
+        try (var zip =
+                new ZipOutputStream(
+                        Files.newOutputStream(
+                                Files.createFile(
+                                        file,
+                                        PosixFilePermissions.asFileAttribute(
+                                                PosixFilePermissions.fromString("rw-------")))))) {
+            for (Map.Entry<String, String> one : files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(one.getKey()));
+                zip.write(one.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException failure) {
+            throw new Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--output: " + FileFailure.text(failure) + "; expected a new file");
+        }
+    }
+}

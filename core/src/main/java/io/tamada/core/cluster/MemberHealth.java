@@ -1,0 +1,41 @@
+package io.tamada.core.cluster;
+
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.wal.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/// How a member is, by what it has published. Events, metrics and the dashboard go by it alike; no
+/// decision does.
+public final class MemberHealth {
+
+    private MemberHealth() {}
+
+    /// @param member null for one that has no key.
+    /// @return null when it is well.
+    public static @Nullable String trouble(ClusterView view, @Nullable Member member) {
+        if (member == null) {
+            return "its agent has stopped, or cannot reach etcd";
+        }
+        if (member.state() != MemberState.RUNNING) {
+            return "its server is " + member.state().text();
+        }
+        boolean shouldStream =
+                view.leader() != null
+                        && !member.equals(view.leaderMember())
+                        && !member.tags().noStream();
+        return shouldStream && !member.saysThatItStreams() ? "it does not stream" : null;
+    }
+
+    /// Of its replay behind the leader's last published position; zero where that is not known.
+    public static long lagBytes(ClusterView view, @Nullable Member member) {
+        if (member == null || member.equals(view.leaderMember())) {
+            return 0;
+        }
+        Lsn reached =
+                member.replayedLocation() == null
+                        ? member.walLocation()
+                        : member.replayedLocation();
+        return reached == null ? 0 : Math.max(0, view.status().optime().bytesSince(reached));
+    }
+}

@@ -1,0 +1,167 @@
+// The page.
+import { render } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { MEMBER_ACTIONS, resume } from "./actions";
+import { type ClusterEvent, type Config, type Login, type Overview, useDocument } from "./api";
+import { ConfigForm, Settings } from "./config";
+import { ActionForm, LoginForm, PauseForm } from "./forms";
+import { Chart, Events, LastChange } from "./history";
+import { Inspect } from "./inspect";
+import { Layers } from "./layers";
+import { type MemberChoice, Members } from "./members";
+import { Card, Dialog, duration, Mark, Time } from "./parts";
+
+const OFTEN_MS = 500;
+const SELDOM_MS = 30_000;
+
+type Choice =
+  | { what: "Log in" | "Pause" | "Resume" | "Edit configuration"; member?: undefined }
+  | { what: MemberChoice; member: string };
+
+function App() {
+  const { value: cluster, error } = useDocument<Overview>("/ui/overview", OFTEN_MS);
+  const title = cluster ? `${error || cluster.health !== "good" ? "⚠ " : ""}${cluster.scope} · Tamada` : "Tamada";
+  useEffect(() => {
+    document.title = title;
+  }, [title]);
+  return cluster ? (
+    <Cluster cluster={cluster} error={error} />
+  ) : (
+    <main>
+      <h1>Tamada</h1>
+      <p role="status">{error ?? "Asking…"}</p>
+    </main>
+  );
+}
+
+function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
+  const events = useDocument<ClusterEvent[]>("/events?after=0", SELDOM_MS, cluster.last_event).value ?? [];
+  const config = useDocument<Config>("/config", SELDOM_MS, cluster.last_event).value ?? {};
+  const [login, setLogin] = useState<Login>();
+  const [choice, setChoice] = useState<Choice>();
+  const close = () => setChoice(undefined);
+  const pauseOrResume = cluster.pause ? "Resume" : "Pause";
+
+  function form({ what, member: name }: Choice) {
+    const member = cluster.members.find((one) => one.name === name);
+    switch (what) {
+      case "Log in":
+        return (
+          <LoginForm
+            needsPassword={cluster.needs_password}
+            onLogin={(who) => {
+              setLogin(who);
+              close();
+            }}
+          />
+        );
+      case "Pause":
+        return <PauseForm cluster={cluster} login={login} />;
+      case "Resume":
+        return <ActionForm action={resume(cluster)} login={login} />;
+      case "Edit configuration":
+        return <ConfigForm cluster={cluster} config={config} login={login} />;
+      case "Logs and queries":
+        return login ? (
+          <Inspect member={name} login={login} />
+        ) : (
+          <LoginForm needsPassword={cluster.needs_password} onLogin={setLogin} />
+        );
+      default:
+        return member ? (
+          <ActionForm action={MEMBER_ACTIONS[what](cluster, member, events)} login={login} />
+        ) : (
+          <p>It is no member any more.</p>
+        );
+    }
+  }
+
+  return (
+    <>
+      <header class="row">
+        <h1>
+          {cluster.scope} <span class="quiet">Tamada {cluster.tamada.version}</span>
+        </h1>
+        <div class="buttons">
+          {!login && <span class="tag">read-only</span>}
+          <button type="button" onClick={() => setChoice({ what: pauseOrResume })}>
+            {pauseOrResume}
+          </button>
+          <button type="button" onClick={() => (login ? setLogin(undefined) : setChoice({ what: "Log in" }))}>
+            {login ? "Log out" : "Log in"}
+          </button>
+        </div>
+      </header>
+      <main class={error && "stale"}>
+        <State cluster={cluster} error={error} />
+        <Card title="Members">
+          <Members cluster={cluster} onChoice={(what, member) => setChoice({ what, member })} />
+        </Card>
+        <Layers cluster={cluster} />
+        <div class="columns">
+          <div>
+            <LastChange events={events} kind="failover" />
+            <LastChange events={events} kind="switchover" />
+            <Events events={events} />
+          </div>
+          <div>
+            <Chart title="WAL per second" trend={cluster.trend} column={1} />
+            <Chart title="Largest lag" trend={cluster.trend} column={2} />
+            <Card title="Configuration">
+              <Settings config={config} />
+              <button type="button" onClick={() => setChoice({ what: "Edit configuration" })}>
+                Edit configuration
+              </button>
+            </Card>
+          </div>
+        </div>
+      </main>
+      {choice && (
+        <Dialog title={choice.member ? `${choice.what}: ${choice.member}` : choice.what} onClose={close}>
+          {form(choice)}
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function State({ cluster, error }: { cluster: Overview; error?: string }) {
+  const health = error ? "critical" : cluster.health;
+  const { pause, member } = cluster.tamada;
+  return (
+    <div class={`card state ${health}`}>
+      <p class="sentence" role="status">
+        <Mark health={health} /> {error ?? cluster.sentence}
+      </p>
+      {pause && (
+        <p>
+          Paused
+          {pause.until && (
+            <>
+              {" "}
+              until <Time at={pause.until} />
+            </>
+          )}
+          {pause.reason && `: ${pause.reason}`}
+        </p>
+      )}
+      {cluster.scheduled_switchover && (
+        <p>
+          A switchover is scheduled for <Time at={cluster.scheduled_switchover.at} />.
+        </p>
+      )}
+      <p class="quiet">
+        {cluster.since && (
+          <>
+            Leader since <Time at={cluster.since} /> ({duration(Date.parse(cluster.time) - Date.parse(cluster.since))})
+            ·{" "}
+          </>
+        )}
+        revision {cluster.revision}, as {member} read it at{" "}
+        <Time at={new Date(Date.parse(cluster.time) - cluster.age_ms).toISOString()} />
+      </p>
+    </div>
+  );
+}
+
+render(<App />, document.getElementById("app") as HTMLElement);

@@ -1,0 +1,45 @@
+// What stands around the servers: proxies above them, etcd below, guards beside.
+import type { Overview } from "./api";
+import { Card, duration, Mark } from "./parts";
+
+const PROXY_LATE_MS = 10_000;
+
+export function Layers({ cluster }: { cluster: Overview }) {
+  const failure = cluster.tamada.store_failure;
+  const guarded = cluster.members.filter(({ guard }) => guard);
+  return (
+    <div class="columns narrow">
+      <Card title="Routing">
+        <ul>
+          {cluster.proxies.map(({ address, age_ms }) => (
+            <li key={address}>
+              <Mark health={age_ms < PROXY_LATE_MS ? "good" : "warning"} /> {address}{" "}
+              {age_ms < PROXY_LATE_MS ? "checks for the primary" : `has not checked for ${duration(age_ms)}`}
+            </li>
+          ))}
+        </ul>
+        <p class="quiet">
+          {cluster.proxies.length > 0 ? "Proxies that ask this agent." : "No proxy has asked this agent for a minute."}
+        </p>
+      </Card>
+      <Card title="etcd">
+        <p>
+          <Mark health={failure ? "critical" : "good"} /> {failure ?? `It answers; a lease lasts ${cluster.ttl} s.`}
+        </p>
+        <p class="quiet">
+          {(cluster.membership?.nodes.map((node) => `${node.name} ${node.etcd}`) ?? cluster.etcd).join(" · ")}
+        </p>
+      </Card>
+      <Card title="Fencing">
+        <ul>
+          {guarded.map(({ name, guard, watchdog }) => (
+            <li key={name}>
+              <Mark health={/armed|ready/.test(`${guard} ${watchdog}`) ? "good" : "warning"} /> {name}: guard {guard}
+              <span class="quiet">, watchdog {watchdog}</span>
+            </li>
+          ))}
+        </ul>
+      </Card>
+    </div>
+  );
+}

@@ -1,0 +1,94 @@
+// The members as a tree of who streams from whom.
+import { MEMBER_ACTIONS, whyNot } from "./actions";
+import type { Member, Overview } from "./api";
+import { bytes, Mark } from "./parts";
+
+export type MemberChoice = keyof typeof MEMBER_ACTIONS | "Logs and queries";
+
+interface Props {
+  cluster: Overview;
+  onChoice: (what: MemberChoice, member: string) => void;
+}
+
+/** One flat list, so that a row keeps its focus when roles change. */
+function inOrder(cluster: Overview): Map<Member, number> {
+  const depths = new Map<Member, number>();
+  function visit(member: Member, depth: number) {
+    if (depths.has(member)) return;
+    depths.set(member, depth);
+    for (const next of cluster.members) if (next.upstream === member.name) visit(next, depth + 1);
+  }
+  for (const member of [...cluster.members.filter(({ name }) => name === cluster.leader), ...cluster.members])
+    visit(member, 0);
+  return depths;
+}
+
+export function Members({ cluster, onChoice }: Props) {
+  return (
+    <ul class="members">
+      {[...inOrder(cluster)].map(([member, depth]) => (
+        <li key={member.name} aria-label={member.name} style={{ "--depth": Math.max(0, depth - 1) }}>
+          {depth > 0 && (
+            <div class={member.trouble ? "edge broken" : "edge"}>
+              {member.trouble ? "no stream" : `lag ${bytes(member.lag_bytes ?? 0)}`}
+              <small>from {member.upstream}</small>
+            </div>
+          )}
+          <Row cluster={cluster} member={member} onChoice={onChoice} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Row({ cluster, member, onChoice }: Props & { member: Member }) {
+  const leads = member.name === cluster.leader;
+  const choices = [
+    ...(leads ? ["Restart", "Reload"] : Object.keys(MEMBER_ACTIONS)),
+    "Logs and queries",
+  ] as MemberChoice[];
+  const facts = [
+    member.state,
+    member.host && `${member.host}:${member.port}`,
+    member.timeline && `timeline ${member.timeline}`,
+    member.doing,
+  ];
+  const pending = Object.entries(member.pending_restart_reason ?? {}).map(
+    ([name, change]) => `${name} ${change.old_value} → ${change.new_value}`,
+  );
+  return (
+    <div class={leads ? "member row leads" : "member row"}>
+      <div>
+        <h3>
+          <Mark health={member.trouble ? "critical" : "good"} /> {member.name}{" "}
+          <span class="tag">{member.role.replace("_", " ")}</span>
+        </h3>
+        <p class="quiet">{facts.filter(Boolean).join(" · ")}</p>
+        {leads ? (
+          member.trouble && <p>Trouble: {member.trouble}.</p>
+        ) : (
+          <p>{member.candidate ? "It could take over now." : `It could not take over: ${whyNot(member)}.`}</p>
+        )}
+        {member.pending_restart && (
+          <p>
+            <Mark health="warning" /> A restart is pending. {pending.join(", ")}
+          </p>
+        )}
+      </div>
+      {member.role !== "absent" && (
+        <div class="buttons">
+          {choices.map((what) => (
+            <button
+              key={what}
+              type="button"
+              aria-label={`${what}: ${member.name}`}
+              onClick={() => onChoice(what, member.name)}
+            >
+              {what}
+            </button>
+          ))}
+        </div>
+      )}
+    </div>
+  );
+}

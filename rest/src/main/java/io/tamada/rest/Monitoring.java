@@ -1,0 +1,32 @@
+package io.tamada.rest;
+
+import io.tamada.core.loop.Snapshot;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What the agent keeps for those who watch the cluster. Every method answers from memory.
+public interface Monitoring {
+
+    record Event(long seq, String json) {}
+
+    /// @param members also those that are away.
+    record Past(long failovers, Set<String> members) {}
+
+    List<Event> eventsAfter(long seq);
+
+    /// Null until the events have been read.
+    @Nullable Past past();
+
+    /// Further metrics, in Prometheus' text format.
+    String meters();
+
+    /// The whole cluster for the dashboard, as JSON.
+    ///
+    /// @param cluster the document `/cluster` of the same snapshot.
+    String overview(Snapshot snapshot, byte[] cluster);
+
+    /// A proxy has asked whether this member is the primary.
+    void checkedBy(InetAddress proxy);
+}

@@ -1,0 +1,36 @@
+package io.tamada.rest;
+
+import io.tamada.core.loop.Snapshot;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// Tells what a test has put in.
+public final class FakeMonitoring implements Monitoring {
+
+    public final List<Monitoring.Event> events = new CopyOnWriteArrayList<>();
+
+    @Override
+    public List<Monitoring.Event> eventsAfter(long seq) {
+        return events.stream().filter(event -> event.seq() > seq).toList();
+    }
+
+    @Override
+    public Past past() {
+        return new Past(2, Set.of("node-gone"));
+    }
+
+    @Override
+    public String meters() {
+        return "";
+    }
+
+    @Override
+    public String overview(Snapshot snapshot, byte[] cluster) {
+        return "{}";
+    }
+
+    @Override
+    public void checkedBy(InetAddress proxy) {}
+}
