@@ -40,7 +40,7 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
         long news = began;
         while (System.nanoTime() - news < PATIENCE.toNanos() && Watch.slept(LOOK_AGAIN_SECONDS)) {
             if (api == null) {
-                api = Files.exists(plan.authority()) ? new MemberApi(file.settings()) : null;
+                api = Files.exists(plan.certificate()) ? new MemberApi(file.settings()) : null;
                 continue;
             }
             if (api.get(self, plan.isFirst() ? "/primary" : "/readiness").isGood()) {

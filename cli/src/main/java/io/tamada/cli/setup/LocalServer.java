@@ -90,8 +90,7 @@ record LocalServer(
     }
 
     /// Keeps the system from starting or stopping this server: after a crash of the machine it
-    // would
-    /// bring an old primary up beside the new one.
+    /// would bring an old primary up beside the new one.
     void takeFromSystem(Path configuration, Consumer<String> out) throws IOException {
         Path start = DistributionServers.startFile(configuration);
         if (DistributionServers.startsAtBoot(configuration)) {

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.etcd.EtcdProgram;
 import io.tamada.agent.etcd.NodeCertificates;
@@ -11,6 +12,9 @@ import io.tamada.core.net.HostPort;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.program.ShortCommand;
+import io.tamada.rest.control.Body;
+import io.tamada.rest.peer.PeerTls;
+import io.tamada.rest.peer.WebQuestions;
 import io.tamada.tls.PemFiles;
 import io.tamada.tls.TlsFileException;
 import java.io.IOException;
@@ -19,14 +23,20 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What has to hold before `tamada setup` changes anything.
 final class MachineCheck {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private MachineCheck() {}
 
@@ -123,7 +133,10 @@ final class MachineCheck {
 
     /// Asks the other nodes. A certificate that the secret's authority has signed proves address,
     /// secret and the cluster's name at once.
-    static void others(NodePlan plan) throws Failure, IOException, InterruptedException {
+    ///
+    /// @return the hosts of all members. The one that was named may have no vote in etcd yet, and
+    ///     cannot let a node in then.
+    static List<String> others(NodePlan plan) throws Failure, IOException, InterruptedException {
         Path work = Files.createTempDirectory("tamada-setup");
         try {
             var certificates =
@@ -145,7 +158,7 @@ final class MachineCheck {
                 HostPort api = new HostPort(host, plan.options().apiPort);
                 try {
                     ServedCertificate.chain(api, false).getFirst().verify(authority);
-                    return;
+                    return members(plan, api, certificates);
                 } catch (IOException failure) {
                     silent.add("%s (%s)".formatted(api, failure.getMessage()));
                 }
@@ -162,5 +175,28 @@ final class MachineCheck {
         } finally {
             DurableFiles.deleteTree(work);
         }
+    }
+
+    private static List<String> members(NodePlan plan, HostPort api, NodeCertificates certificates)
+            throws Failure {
+        var tls = new PeerTls(certificates.authority(), certificates.identity(), null, null);
+        var answer =
+                new WebQuestions(tls)
+                        .get(List.of("https://" + api + "/cluster"), PATIENCE)
+                        .getFirst();
+        JsonNode cluster =
+                answer instanceof WebQuestions.Outcome.Said(_, String body)
+                        ? Body.parse(body)
+                        : null;
+        Set<String> hosts = new LinkedHashSet<>(plan.others());
+        for (JsonNode member :
+                Objects.requireNonNullElseGet(cluster, Body::empty).path("members")) {
+            if (member.path("name").asText().equals(plan.name())) {
+                throw Questions.wrong(
+                        "--name", plan.name() + ", which a member has", "another name");
+            }
+            hosts.add(member.path("host").asText(api.host()));
+        }
+        return List.copyOf(hosts);
     }
 }

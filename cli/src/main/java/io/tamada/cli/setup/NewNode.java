@@ -39,7 +39,7 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
         }
         MachineCheck.ports(plan, server != null);
         if (!plan.isFirst()) {
-            MachineCheck.others(plan);
+            plan = plan.withOthers(MachineCheck.others(plan));
         }
 
         UnixUser owner = NodeFile.ownerOf(plan.data());

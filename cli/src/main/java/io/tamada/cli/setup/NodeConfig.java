@@ -51,7 +51,7 @@ final class NodeConfig {
                         "connect_address",
                         new HostPort(plan.address(), options.apiPort).toString(),
                         "certfile",
-                        certificate(plan),
+                        plan.certificate().toString(),
                         "cafile",
                         plan.authority().toString(),
                         "authentication",
@@ -60,6 +60,8 @@ final class NodeConfig {
                                 "tamada",
                                 "password",
                                 plan.secret().derived("restapi").reveal())));
+        // Members check each other's certificates only where they have one to show.
+        file.put("ctl", Map.of("certfile", plan.certificate().toString()));
         if (!plan.etcd().isEmpty()) {
             file.put(
                     "etcd3",
@@ -122,9 +124,9 @@ final class NodeConfig {
                                 "ssl",
                                 "on",
                                 "ssl_cert_file",
-                                certificate(plan),
+                                plan.certificate().toString(),
                                 "ssl_key_file",
-                                certificate(plan)));
+                                plan.certificate().toString()));
     }
 
     /// A server that was taken over may have a certificate of another authority, or none at first.
@@ -139,10 +141,6 @@ final class NodeConfig {
         return login;
     }
 
-    private static String certificate(NodePlan plan) {
-        return plan.authority().resolveSibling("node.pem").toString();
-    }
-
     private static List<String> hba(NodePlan plan, List<String> clients) {
         return Stream.concat(
                         Stream.of(
@@ -154,8 +152,7 @@ final class NodeConfig {
     }
 
     /// For a running server. Its parameters and its rules for clients become those of the cluster,
-    // so
-    /// that every node can take its place, and its replication slots stay.
+    /// so that every node can take its place, and its replication slots stay.
     static Map<String, Object> takingOver(NodePlan plan, RunningServer.Facts server, Path sockets) {
         SortedMap<String, String> shared = new TreeMap<>(server.settings());
         shared.keySet().removeAll(MANAGED);

@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.agent.settings.NewCluster;
 import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.agent.settings.Secret;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 /// @param etcd empty where the nodes run it.
 /// @param takenOver whether the cluster has begun with a server that was there before.
 /// @param options for what nobody is asked about.
+@RecordBuilder
 record NodePlan(
         String cluster,
         String name,
@@ -26,7 +28,8 @@ record NodePlan(
         Secret secret,
         Secret superuserPassword,
         boolean takenOver,
-        SetupOptions options) {
+        SetupOptions options)
+        implements NodePlanBuilder.With {
 
     static final String REPLICATOR = "tamada_replicator";
 
@@ -51,6 +54,10 @@ record NodePlan(
 
     Path authority() {
         return NodeDirectory.of(data).tls().resolve("authority.pem");
+    }
+
+    Path certificate() {
+        return authority().resolveSibling("node.pem");
     }
 
     /// What to type on the next node. Passwords that somebody has chosen are asked for there.

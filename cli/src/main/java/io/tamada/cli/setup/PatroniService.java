@@ -44,7 +44,7 @@ record PatroniService(String unit, SortedMap<String, String> variables) {
     }
 
     /// @param file counts where root may not see what other users' processes have, as in
-    // containers.
+    ///     containers.
     private static SortedMap<String, String> variables(Path process, Path file) throws IOException {
         List<String> all;
         try {

@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.OperatorCommand;
 import io.tamada.cli.common.StoreOptions;
+import io.tamada.core.net.HostPort;
 import io.tamada.postgres.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,6 +100,7 @@ public final class SetupCommand extends OperatorCommand {
         say(
                 "Clients:      host=%s port=%d user=%s; the password is in %s"
                         .formatted(plan.address(), options.port, plan.superuser(), service.file()));
+        say("Dashboard:    https://%s/ui".formatted(new HostPort(plan.address(), options.apiPort)));
         say("Authority:    " + plan.authority());
         if (plan.isFirst() && plan.takenOver()) {
             say("\nPostgreSQL needs one restart, when it suits you, before another node can join:");
