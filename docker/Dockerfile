@@ -8,10 +8,10 @@ ARG DEBIAN=trixie-slim
 
 # --- The program with its own Java, laid out as in the packages ------------------------------------------
 FROM debian:${DEBIAN} AS program
-# `source` compiles it here; `stage` takes target/layout, as ./tamada image has left it.
+# `source` compiles it here; `stage` takes target/layout, where ./tamada layout has left one.
 ARG PROGRAM=source
 COPY . /source
-RUN if [ "$PROGRAM" = source ]; then \
+RUN if [ "$PROGRAM" = source ] || [ ! -d /source/target/layout/tamada ]; then \
         apt-get update && apt-get install -y --no-install-recommends ca-certificates \
         && { cp /source/docker/authorities/*.crt /usr/local/share/ca-certificates/ 2>/dev/null; update-ca-certificates; } \
         && rm -rf /source/target && /source/tamada layout; \
