@@ -73,6 +73,8 @@ final class ExpectedDifferences {
                         READ + "/metrics.*",
                         "\\+ TYPE tamada_.*",
                         "\\+ tamada_.*",
+                        "\\+ (TYPE )?postgresql_.*",
+                        "\\+ (TYPE )?patroni_(master|patroni_version|cluster_leader|failover_(count|priority)|failsafe_(member|mode_enabled))\\b.*",
                         "\\+ (TYPE )?patroni_postgres_state.*");
         row("`/liveness`, `/readiness`")
                 .expect(STATE_ONLY, "type none -> application/json", "\\+ \\..*");
@@ -107,7 +109,6 @@ final class ExpectedDifferences {
                         "\\+ \\.(members\\[]\\.)?pending_restart_reason\\..*")
                 .expect(
                         READ + "/metrics.*",
-                        "- (TYPE )?patroni_master.*",
                         "- patroni_.*\\{scope,}",
                         "\\+ patroni_.*\\{scope,name,}",
                         "\\+ TYPE patroni_(postgres_(streaming|in_archive_recovery)"
