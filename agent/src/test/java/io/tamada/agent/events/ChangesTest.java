@@ -48,7 +48,8 @@ class ChangesTest implements Changes.Causes {
     private ClusterView view =
             ClusterView.EMPTY
                     .withRevision(1)
-                    .withInitialization(new Initialization.Done(new SystemIdentifier("1")));
+                    .withInitialization(
+                            new Initialization.Done(new SystemIdentifier("7000000000000000001")));
 
     @Override
     public LeaderTerm.@Nullable Turn endOf(long epoch) {
