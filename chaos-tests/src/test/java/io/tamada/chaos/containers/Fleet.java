@@ -51,6 +51,9 @@ final class Fleet implements AutoCloseable {
                         this::addresses,
                         InstantSource.system());
         environment.put("APP_NAME", APPLICATION);
+        // As on the platform that these nodes stand for. A killed agent is back within such a
+        // lease.
+        environment.put("CLUSTER_TTL", "20");
         environment.put("POSTGRES_SUPERUSER_PASSWORD", Sql.PASSWORD);
         environment.put("POSTGRES_REPLICATION_PASSWORD", Sql.REPLICATION_PASSWORD);
         environment.put("CLUSTER_SECRET", "only for the tests of containers");
