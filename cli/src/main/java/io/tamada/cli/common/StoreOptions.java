@@ -16,11 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Where a command finds the cluster: the options of every command that reads the store.
 public final class StoreOptions {
+
+    /// Where `tamada setup` writes as root.
+    public static final Path MACHINES_FILE = Path.of("/etc/tamada/tamada.yml");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -29,7 +33,7 @@ public final class StoreOptions {
             paramLabel = "FILE",
             description =
                     "An agent's YAML file or patronictl's; default: $PATRONICTL_CONFIG_FILE, then"
-                            + " ~/.config/patroni/patronictl.yaml.")
+                            + " that of `tamada setup`, then ~/.config/patroni/patronictl.yaml.")
     private @Nullable Path file;
 
     @Option(
@@ -168,8 +172,15 @@ public final class StoreOptions {
         if (named != null && !named.isEmpty()) {
             return Path.of(named);
         }
-        Path usual = usual();
-        return Files.isReadable(usual) ? usual : null;
+        return Stream.of(usersFile(), MACHINES_FILE, usual())
+                .filter(Files::isReadable)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Where `tamada setup` writes without root.
+    public static Path usersFile() {
+        return Path.of(System.getProperty("user.home", "/"), ".config/tamada/tamada.yml");
     }
 
     private static Path usual() {

@@ -5,12 +5,17 @@ import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.etcd.EtcdProgram;
 import io.tamada.agent.etcd.NodeCertificates;
 import io.tamada.agent.run.Programs;
+import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.StoreOptions.Failure;
 import io.tamada.cli.doctor.ServedCertificate;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.Initialization;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.files.DurableFiles;
+import io.tamada.postgres.os.UnixUser;
 import io.tamada.postgres.program.ShortCommand;
 import io.tamada.rest.control.Body;
 import io.tamada.rest.peer.PeerTls;
@@ -87,6 +92,32 @@ final class MachineCheck {
                     "--port",
                     found + " that has data",
                     "a free port; stop that server, or choose another port");
+        }
+    }
+
+    /// A tarball that root has unpacked at home is of no use to the owner of the data.
+    static void reachableFor(@Nullable UnixUser owner) throws Failure {
+        Path launcher = NodeService.launcher();
+        try {
+            String _ =
+                    ShortCommand.run(ShortCommand.as(owner, "test", "-x", launcher.toString()), "");
+        } catch (IOException closed) {
+            throw Questions.wrong(
+                    launcher.toString(),
+                    "a place that the owner of the data cannot enter",
+                    "one such as /opt/tamada");
+        }
+    }
+
+    /// An agent that finds no etcd, or another cluster there, would stop a server that it takes
+    /// over.
+    static void externalEtcd(NodePlan plan, StoreSettings settings) throws Failure {
+        ClusterView view = StoreOptions.read(settings, plan.cluster()).view();
+        if (plan.isFirst() && !(view.initialization() instanceof Initialization.Absent)) {
+            throw Questions.wrong(
+                    "--cluster",
+                    plan.cluster() + ", which that etcd has already",
+                    "a new name, or --join");
         }
     }
 

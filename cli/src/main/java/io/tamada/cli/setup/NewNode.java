@@ -49,6 +49,7 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
                     "no user postgres",
                     "a directory of the user that PostgreSQL is to run as");
         }
+        MachineCheck.reachableFor(owner);
         Path node = NodeDirectory.of(plan.data()).path();
         directory(node, owner);
         directory(plan.data(), owner);
@@ -57,7 +58,7 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
                         takesOver && facts != null
                                 ? NodeConfig.takingOver(plan, facts, sockets(plan))
                                 : NodeConfig.of(plan, programs, sockets(plan)),
-                        node,
+                        plan,
                         owner);
         if (server != null && facts != null) {
             server.takeFromSystem(NodeConfig.directory(facts), out);
@@ -90,10 +91,10 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
         return plan;
     }
 
-    private AgentSettings write(Map<String, Object> config, Path node, @Nullable UnixUser owner)
+    private AgentSettings write(Map<String, Object> config, NodePlan plan, @Nullable UnixUser owner)
             throws Failure, IOException {
         if (service.unit() == null) {
-            config.put("log", Map.of("dir", node.toString()));
+            config.put("log", Map.of("dir", NodeDirectory.of(plan.data()).path().toString()));
         }
         String text =
                 GeneratedConfig.text(
@@ -103,7 +104,11 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
         Path trial = service.file().resolveSibling(service.file().getFileName() + ".new");
         NodeFile.write(trial, text, owner);
         try {
-            AgentSettings settings = StoreOptions.of(trial, null).requireAgent();
+            StoreOptions written = StoreOptions.of(trial, null);
+            AgentSettings settings = written.requireAgent();
+            if (!plan.etcd().isEmpty()) {
+                MachineCheck.externalEtcd(plan, written.settings());
+            }
             Files.move(trial, service.file(), StandardCopyOption.REPLACE_EXISTING);
             out.accept("Wrote " + service.file() + ".");
             return settings;

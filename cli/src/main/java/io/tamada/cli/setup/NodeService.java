@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.Systemctl;
 import io.tamada.postgres.os.UnixUser;
 import java.io.IOException;
@@ -16,13 +17,11 @@ record NodeService(Path file, @Nullable String unit) {
     static final Path DIRECTORY = Path.of("/etc/tamada");
 
     /// What the commands read when no file is named.
-    static final Path USUAL = DIRECTORY.resolve("tamada.yml");
+    static final Path USUAL = StoreOptions.MACHINES_FILE;
 
-    /// The file that the launcher hands to the commands of this user.
+    /// Where the commands of this user look first.
     static Path usualFile() {
-        return NodeFile.isRoot()
-                ? USUAL
-                : Path.of(System.getProperty("user.home"), ".config/tamada/tamada.yml");
+        return NodeFile.isRoot() ? USUAL : StoreOptions.usersFile();
     }
 
     static NodeService of(Path file) {
