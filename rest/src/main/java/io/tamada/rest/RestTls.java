@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// @param keyFilePassword of an encrypted key; never printed.
 /// @param ciphers the suites of TLS 1.2 that may be used; empty for the JVM's own choice.
 /// @param authorityFile PEM, the authorities that client certificates are checked against.
+/// @param plainHealthChecks whether the port answers those without TLS, too. A proxy asks several
+///     times a second, and on a busy machine the handshakes take longer than it waits.
 public record RestTls(
         Path certificateFile,
         @Nullable Path keyFile,
         @Nullable String keyFilePassword,
         @Nullable Path authorityFile,
         List<String> ciphers,
-        VerifyClient verifyClient) {
+        VerifyClient verifyClient,
+        boolean plainHealthChecks) {
 
     public RestTls {
         ciphers = List.copyOf(ciphers);

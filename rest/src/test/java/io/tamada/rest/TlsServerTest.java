@@ -67,7 +67,8 @@ class TlsServerTest {
                 null,
                 pki.file("ca.crt"),
                 List.of(ciphers),
-                verify);
+                verify,
+                false);
     }
 
     @Test
@@ -215,7 +216,8 @@ class TlsServerTest {
     @Test
     void aMissingCertificateIsOneLine() {
         Path absent = directory.resolve("absent.crt");
-        RestTls tls = new RestTls(absent, null, null, null, List.of(), RestTls.VerifyClient.NONE);
+        RestTls tls =
+                new RestTls(absent, null, null, null, List.of(), RestTls.VerifyClient.NONE, false);
         assertThat(start(tls))
                 .isEqualTo(new RestServer.Started.Refused("restapi: " + absent + ": no such file"));
     }
@@ -225,9 +227,37 @@ class TlsServerTest {
         assertThat(new RestSettings.Login("admin", "hush").toString()).doesNotContain("hush");
         Path file = Path.of("x");
         assertThat(
-                        new RestTls(file, file, "hush", file, List.of(), RestTls.VerifyClient.NONE)
+                        new RestTls(
+                                        file,
+                                        file,
+                                        "hush",
+                                        file,
+                                        List.of(),
+                                        RestTls.VerifyClient.NONE,
+                                        false)
                                 .toString())
                 .doesNotContain("hush");
         assertThat(new PeerTls(file, file, file, "hush").toString()).doesNotContain("hush");
+    }
+
+    @Test
+    void aWholeNodeAnswersHealthChecksWithoutTlsAndNothingElse() throws Exception {
+        TestPki pki = TestPki.in(directory);
+        pki.sign("server");
+        var tls =
+                new RestTls(
+                        pki.file("server.crt"),
+                        pki.file("server.key"),
+                        null,
+                        null,
+                        List.of(),
+                        RestTls.VerifyClient.NONE,
+                        true);
+        int port = ((RestServer.Started.Listening) start(tls)).port();
+        assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
+        assertThat(Wire.once(port, "GET", "/config").status()).isEqualTo(400);
+        assertThat(Wire.command(port, "POST", "/reload", "").body()).contains("https");
+        assertThat(ask(port, new PeerTls(null, null, null, null)))
+                .isInstanceOf(PeerReport.Answered.class);
     }
 }

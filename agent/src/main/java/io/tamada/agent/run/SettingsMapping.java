@@ -125,7 +125,11 @@ public final class SettingsMapping {
                                     case NONE -> RestTls.VerifyClient.NONE;
                                     case OPTIONAL -> RestTls.VerifyClient.OPTIONAL;
                                     case REQUIRED -> RestTls.VerifyClient.REQUIRED;
-                                }),
+                                },
+                                settings.tamada().node() != null
+                                        && rest.verifyClient()
+                                                != io.tamada.agent.settings.RestSettings
+                                                        .VerifyClient.REQUIRED),
                 headers,
                 rest.authentication() == null
                         ? null

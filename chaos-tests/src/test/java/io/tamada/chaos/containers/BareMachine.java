@@ -117,7 +117,8 @@ final class BareMachine implements AutoCloseable {
 
     String log() {
         return peek(
-                "journalctl --lines 40 --output cat --unit 'tamada*' --unit 'patroni*' --unit haproxy");
+                "journalctl --lines 40 --output cat --unit 'tamada*' --unit 'patroni*' --unit haproxy;"
+                        + " tail -n 40 /home/*/.local/share/tamada/*/node/*.log");
     }
 
     /// As the superuser, over the socket.

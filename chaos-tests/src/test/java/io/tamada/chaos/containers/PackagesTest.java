@@ -39,7 +39,7 @@ class PackagesTest {
 
         String authority = "/var/lib/postgresql/tamada/shop.tamada/node/tls/authority.pem";
         last.run(
-                "tamada haproxy-config --from https://localhost:8008 --ca-file %s --write-port 5000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
+                "tamada haproxy-config --from https://localhost:8008 --ca-file %s --check-plain --write-port 5000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
                         .formatted(authority));
         String psql =
                 "psql 'host=localhost port=5000 user=postgres password=chosen sslmode=verify-full sslrootcert=%s'"

@@ -148,6 +148,11 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private boolean checkTls;
 
     @Option(
+            names = "--check-plain",
+            description = "Ask for health without TLS, which nodes of `tamada setup` allow.")
+    private boolean checkPlain;
+
+    @Option(
             names = "--ca-file",
             paramLabel = "PATH",
             description = "Certificates to trust for https; without it they are not verified.")
@@ -190,7 +195,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         if (apply) {
             return changeRunning(members);
         }
-        command().getOut().print(render(members, tls));
+        command().getOut().print(render(members, tls && !checkPlain));
         command().getOut().flush();
         return CommandLine.ExitCode.OK;
     }

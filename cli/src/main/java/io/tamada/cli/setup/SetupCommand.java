@@ -101,7 +101,12 @@ public final class SetupCommand extends OperatorCommand {
                 "Clients:      host=%s port=%d user=%s; the password is in %s"
                         .formatted(plan.address(), options.port, plan.superuser(), service.file()));
         say("Dashboard:    https://%s/ui".formatted(new HostPort(plan.address(), options.apiPort)));
-        say("Authority:    " + plan.authority());
+        say(
+                "HAProxy:      %s haproxy-config --check-plain --from https://%s --ca-file %s"
+                        .formatted(
+                                NodeService.program(),
+                                new HostPort(plan.address(), options.apiPort),
+                                plan.authority()));
         if (plan.isFirst() && plan.takenOver()) {
             say("\nPostgreSQL needs one restart, when it suits you, before another node can join:");
             say("  " + service.command("restart " + plan.cluster() + " --force"));

@@ -1,8 +1,12 @@
 package io.tamada.rest.http;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.tamada.rest.RestTls;
@@ -10,6 +14,7 @@ import io.tamada.rest.tls.CipherList;
 import io.tamada.tls.PemFiles;
 import io.tamada.tls.Renewed;
 import io.tamada.tls.TlsFileException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,9 +29,11 @@ final class ReloadingTls {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
 
     private final Renewed<SslContext> context;
+    private final boolean optional;
 
     /// @throws TlsFileException when a file cannot be used.
     ReloadingTls(RestTls files) throws TlsFileException {
+        optional = files.plainHealthChecks();
         context =
                 new Renewed<>(
                         Arrays.asList(
@@ -44,8 +51,13 @@ final class ReloadingTls {
     }
 
     /// For a new connection.
-    SslContext context() {
-        return context.current();
+    ChannelHandler handler(Channel channel, Duration handshake) {
+        if (optional) {
+            return new OptionalSslHandler(context.current());
+        }
+        SslHandler handler = context.current().newHandler(channel.alloc());
+        handler.setHandshakeTimeoutMillis(handshake.toMillis());
+        return handler;
     }
 
     private static SslContext build(RestTls files) throws TlsFileException {

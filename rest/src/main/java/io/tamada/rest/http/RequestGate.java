@@ -23,9 +23,11 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestTls;
 import io.tamada.rest.health.HealthCheck;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -136,6 +138,8 @@ final class RequestGate extends ChannelDuplexHandler {
                     target == null
                             ? Answer.error(400, "the path or a parameter has a broken escape")
                             : Answer.error(404, "there is nothing at " + target.path()));
+        } else if (!(route.read() instanceof Route.Health) && lacksTls(context)) {
+            respond(context, request, Answer.error(400, "all but health checks needs https here"));
         } else if (isRead(method)) {
             if (route.read() instanceof Route.Stream && method.equals(HttpMethod.GET)) {
                 stream(context, request, target);
@@ -184,6 +188,11 @@ final class RequestGate extends ChannelDuplexHandler {
                     .start(response(request, ReadApi.STREAM_HEAD).headers(), api.streams::release);
             ReferenceCountUtil.release(request);
         }
+    }
+
+    private boolean lacksTls(ChannelHandlerContext context) {
+        RestTls tls = settings.get().tls();
+        return tls != null && context.pipeline().get(SslHandler.class) == null;
     }
 
     private static boolean isAgent(HttpRequest request) {

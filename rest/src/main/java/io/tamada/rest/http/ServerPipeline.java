@@ -7,7 +7,6 @@ import io.micronaut.http.server.netty.NettyServerCustomizer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.nio.NioChannelOption;
-import io.netty.handler.ssl.SslHandler;
 import jakarta.inject.Singleton;
 import java.net.StandardSocketOptions;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +54,8 @@ final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustom
             Connection connection = new Connection(parts.connections());
             ReloadingTls tls = parts.tls();
             if (tls != null) {
-                SslHandler handler = tls.context().newHandler(channel.alloc());
-                handler.setHandshakeTimeoutMillis(
-                        parts.connections().limits().request().toMillis());
-                pipeline.addFirst("tls", handler);
+                pipeline.addFirst(
+                        "tls", tls.handler(channel, parts.connections().limits().request()));
             }
             pipeline.addFirst("connection", connection);
             pipeline.addAfter(

@@ -63,8 +63,10 @@ public final class StandIn implements AutoCloseable {
                                         if (tls != null) {
                                             channel.pipeline()
                                                     .addLast(
-                                                            tls.context()
-                                                                    .newHandler(channel.alloc()));
+                                                            tls.handler(
+                                                                    channel,
+                                                                    ConnectionLimits.TLS
+                                                                            .request()));
                                         }
                                         channel.pipeline()
                                                 .addLast(new HttpServerCodec(), new Answers());
