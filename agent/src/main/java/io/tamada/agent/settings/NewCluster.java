@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param ttl in seconds: a dead leader is replaced when its lease ends.
 public record NewCluster(int ttl, Synchronous synchronous) {
 
-    /// The shortest that holds on a busy machine and through an election in etcd;
+    /// The shortest with room for a slow disk and an election in etcd;
     /// docs/benchmarks.md has the measurement.
     public static final int USUAL_TTL = 5;
 
