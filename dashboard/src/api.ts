@@ -41,7 +41,7 @@ export interface Overview {
   last_event: number;
   members: Member[];
   etcd: string[];
-  proxies: { address: string; age_ms: number }[];
+  proxies: { address: string; age_ms: number; haproxy?: { node: string; routes: boolean; sessions: number } }[];
   trend: [secondsAgo: number, walPerSecond: number, lag: number][];
   tamada: { member: string; version: string; store_failure?: string; pause?: { reason?: string; until?: string } };
   membership?: { nodes: { name: string; etcd: string }[] };

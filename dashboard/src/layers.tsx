@@ -1,8 +1,22 @@
 // What stands around the servers: proxies above them, etcd below, guards beside.
-import type { Overview } from "./api";
+import type { Health, Overview } from "./api";
 import { Card, duration, Mark } from "./parts";
 
 const PROXY_LATE_MS = 10_000;
+
+function Route({ address, age_ms, haproxy }: Overview["proxies"][number]) {
+  const [health, text]: [Health, string] =
+    age_ms >= PROXY_LATE_MS
+      ? ["warning", `has not checked for ${duration(age_ms)}`]
+      : haproxy?.routes === false
+        ? ["critical", "has no primary to send writes to"]
+        : ["good", haproxy ? `sends writes to the primary; sessions: ${haproxy.sessions}` : "checks for the primary"];
+  return (
+    <li>
+      <Mark health={health} /> {haproxy ? `HAProxy on ${haproxy.node}` : address} {text}
+    </li>
+  );
+}
 
 export function Layers({ cluster }: { cluster: Overview }) {
   const failure = cluster.tamada.store_failure;
@@ -11,11 +25,8 @@ export function Layers({ cluster }: { cluster: Overview }) {
     <div class="columns narrow">
       <Card title="Routing">
         <ul>
-          {cluster.proxies.map(({ address, age_ms }) => (
-            <li key={address}>
-              <Mark health={age_ms < PROXY_LATE_MS ? "good" : "warning"} /> {address}{" "}
-              {age_ms < PROXY_LATE_MS ? "checks for the primary" : `has not checked for ${duration(age_ms)}`}
-            </li>
+          {cluster.proxies.map((proxy) => (
+            <Route key={proxy.address} {...proxy} />
           ))}
         </ul>
         <p class="quiet">

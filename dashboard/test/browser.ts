@@ -149,6 +149,7 @@ try {
   context.on("console", (line) => line.text().includes("Content Security Policy") && wrong.push(line.text()));
   const page = await context.newPage();
   await page.goto(address);
+  await see(page, /HAProxy on .* sends writes to the primary/);
   const leader = await switchOver(page);
   await killLeader(page, leader);
   await look(page, "light");

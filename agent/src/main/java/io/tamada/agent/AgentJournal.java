@@ -1,5 +1,8 @@
 package io.tamada.agent;
 
+import io.tamada.agent.guard.Guard;
+import io.tamada.agent.incident.Cause;
+import io.tamada.agent.incident.Incidents;
 import io.tamada.agent.journal.ConfigNotes;
 import io.tamada.agent.journal.Event;
 import io.tamada.agent.journal.Journal;
@@ -9,8 +12,10 @@ import io.tamada.agent.run.Version;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.rest.AgentFacts;
+import io.tamada.rest.peer.WebQuestions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 final class AgentJournal implements AutoCloseable {
 
     private final Journal file;
+    private final Incidents incidents;
     private final SnapshotEvents news = new SnapshotEvents();
     private volatile @Nullable InStore inStore;
 
-    AgentJournal(Path directory) {
+    AgentJournal(Path directory, TimeSource clock, WebQuestions members) {
         this.file = new Journal(directory);
+        this.incidents = new Incidents(file::add, clock, members);
     }
 
     /// The terms of the leaders, and the changes of the dynamic configuration.
@@ -40,8 +47,12 @@ final class AgentJournal implements AutoCloseable {
         }
     }
 
-    void open() throws IOException {
+    /// @param nodeLived whether the server or the guard of the last agent still runs.
+    void open(boolean nodeLived) throws IOException {
         file.open();
+        if (file.isBrokenOff()) {
+            incidents.note(nodeLived ? Cause.AGENT_KILLED : Cause.NODE_DIED, "");
+        }
         tell("started");
     }
 
@@ -51,6 +62,10 @@ final class AgentJournal implements AutoCloseable {
                 new InStore(new LeaderTerms(self, store).start(), new ConfigNotes(store).start());
         inStore = connected;
         return connected;
+    }
+
+    Incidents incidents() {
+        return incidents;
     }
 
     Journal file() {
@@ -68,6 +83,7 @@ final class AgentJournal implements AutoCloseable {
 
     void observed(Snapshot snapshot) {
         Instant now = Instant.now();
+        incidents.observed(snapshot);
         news.news(snapshot, now).forEach(file::add);
         InStore connected = inStore;
         if (connected != null) {
@@ -76,7 +92,9 @@ final class AgentJournal implements AutoCloseable {
         }
     }
 
-    void guardStruck(Instant at) {
+    void guardStruck(Guard.Strike strike) {
+        Instant at = strike.at();
+        incidents.guardStruck(strike.lateness());
         file.add(new Event(at, Event.Kind.GUARD, Map.of("what", LeaderTerms.GUARD_STRUCK)));
         InStore connected = inStore;
         if (connected != null) {

@@ -17,7 +17,6 @@ import io.tamada.postgres.os.PosixWatchdog;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class Fences implements AutoCloseable {
             AgentSettings settings,
             LinuxPostgresControl postgres,
             Shared shared,
-            Consumer<Instant> onStrike) {
+            Consumer<Guard.Strike> onStrike) {
         this.guard = guard(settings, postgres, shared, onStrike);
         this.ladder = new FencingLadder(guard, watchdog(settings.watchdog(), shared));
         this.deadman =
@@ -58,14 +57,17 @@ final class Fences implements AutoCloseable {
         deadman.start();
     }
 
+    static Path guardDirectory(AgentSettings settings) {
+        return PostgresSettings.beside(settings.postgresql().dataDirectory()).resolve("guard");
+    }
+
     /// The guard process, already under way; null where none is wanted.
     private static @Nullable Guard guard(
             AgentSettings settings,
             LinuxPostgresControl postgres,
             Shared shared,
-            Consumer<Instant> onStrike) {
-        Path place =
-                PostgresSettings.beside(settings.postgresql().dataDirectory()).resolve("guard");
+            Consumer<Guard.Strike> onStrike) {
+        Path place = guardDirectory(settings);
         Mode mode = settings.tamada().guard();
         if (mode == Mode.OFF) {
             Guard.retireAll(place);

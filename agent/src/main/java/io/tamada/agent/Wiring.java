@@ -1,6 +1,7 @@
 package io.tamada.agent;
 
 import io.tamada.agent.events.EventKeeper;
+import io.tamada.agent.guard.Guard;
 import io.tamada.agent.log.Critical;
 import io.tamada.agent.monitoring.AgentMonitoring;
 import io.tamada.agent.run.LateControlStore;
@@ -24,6 +25,7 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.EtcdSettings;
 import io.tamada.dcs.PatroniClusterStore;
@@ -36,6 +38,7 @@ import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.peer.HttpPeerProbe;
+import io.tamada.rest.peer.WebQuestions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,7 +112,9 @@ public final class Wiring {
                         () -> SettingsMapping.scripts(shared.settings.get()),
                         shared::isRestarting,
                         shared::mayWrite);
-        this.journal = new AgentJournal(beside);
+        this.journal =
+                new AgentJournal(
+                        beside, shared.clock, new WebQuestions(SettingsMapping.peers(settings)));
         this.monitoring = new AgentMonitoring(shared.settings, shared.clock, journal.why().terms());
         this.record =
                 new ClusterRecordFile(
@@ -177,7 +182,9 @@ public final class Wiring {
             }
             if (unclear == null) {
                 record.open();
-                journal.open();
+                journal.open(
+                        !postgres.observe().isDown()
+                                || Guard.standsIn(Fences.guardDirectory(settings)));
             }
             return unclear;
         } catch (IOException e) {
@@ -221,7 +228,7 @@ public final class Wiring {
             control.connect(operators);
             try (AgentJournal.InStore _ = journal.connect(settings.name(), operators);
                     EventKeeper events = monitoring.events()) {
-                events.start(operators);
+                events.start(operators, journal.incidents()::whyGone);
                 return runLoop(etcd, SettingsMapping.profile(settled, postgres.identity()));
             }
         }
@@ -253,6 +260,7 @@ public final class Wiring {
         }
         watch(etcd);
         fences.start();
+        Thread incidents = journal.incidents().watch(etcd, postgres.processes());
         try {
             Action.Exit exit = new LoopThread(turns, shared.waker, () -> endBy(name)).run();
             if (exit.code() == Succession.EXIT_CODE) {
@@ -267,6 +275,7 @@ public final class Wiring {
         } finally {
             rest.stop();
             fences.close();
+            incidents.interrupt();
         }
     }
 
@@ -275,7 +284,12 @@ public final class Wiring {
                 etcd.kv(), shared.clock, settings.namespace(), settings.scope(), settings.name()) {
             @Override
             public ReadOutcome read(Duration timeout) {
-                return name.checked(super.read(timeout));
+                Monotonic sent = shared.clock.now();
+                ReadOutcome read = super.read(timeout);
+                if (read instanceof ReadOutcome.View) {
+                    journal.incidents().readIn(sent.until(shared.clock.now()));
+                }
+                return name.checked(read);
             }
         };
     }
@@ -289,7 +303,10 @@ public final class Wiring {
                     if (key.equals(keys.eventsChanged)) {
                         monitoring.events().changed();
                     }
-                    return keys.wakes(settings.name(), key, before, after);
+                    if (keys.wakes(settings.name(), key, before, after)) {
+                        shared.waker.wake();
+                    }
+                    return false;
                 },
                 () -> {
                     shared.waker.wake();

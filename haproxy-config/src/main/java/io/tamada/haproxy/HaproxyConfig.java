@@ -141,6 +141,10 @@ public final class HaproxyConfig {
                     filter trace quiet
                 """);
         out.append("    option httpchk\n");
+        if (backend == ProxyBackend.PRIMARY) {
+            out.append(
+                    "    # The dashboard shows what HAProxy tells the agents with each check.\n    http-check send-state\n");
+        }
         out.append("    http-check send meth ")
                 .append(settings.check().method())
                 .append(" uri ")

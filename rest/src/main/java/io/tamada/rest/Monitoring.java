@@ -28,5 +28,7 @@ public interface Monitoring {
     String overview(Snapshot snapshot, byte[] cluster);
 
     /// A proxy has asked whether this member is the primary.
-    void checkedBy(InetAddress proxy);
+    ///
+    /// @param state what HAProxy tells of itself with `http-check send-state`; else empty.
+    void checkedBy(InetAddress proxy, String state);
 }

@@ -32,5 +32,5 @@ public final class FakeMonitoring implements Monitoring {
     }
 
     @Override
-    public void checkedBy(InetAddress proxy) {}
+    public void checkedBy(InetAddress proxy, String state) {}
 }

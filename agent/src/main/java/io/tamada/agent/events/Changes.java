@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +52,11 @@ final class Changes {
     }
 
     private final Causes causes;
+    private final UnaryOperator<String> whyGone;
     private final Map<String, Monotonic> troubledSince = new HashMap<>();
 
-    Changes(Causes causes) {
+    Changes(Causes causes, UnaryOperator<String> whyGone) {
+        this.whyGone = whyGone;
         this.causes = causes;
     }
 
@@ -163,11 +166,7 @@ final class Changes {
                 boolean planned = end == null ? asked : HANDED_OVER.contains(end.rule());
                 // A member's key is on the same lease as the leader key.
                 boolean ranOut = end == null && !asked && view.member(before) == null;
-                String reason =
-                        ranOut
-                                ? "the lease of %s ran out; it died, hung or was cut off"
-                                        .formatted(before)
-                                : before + " has left no reason";
+                String reason = ranOut ? whyGone.apply(before) : before + " has left no reason";
                 if (end != null) {
                     reason =
                             end.sentence()

@@ -55,8 +55,10 @@ public final class EventKeeper implements AutoCloseable {
         this.deliveries = new Deliveries(settings.get().scope(), this::edit, onDelivery);
     }
 
-    public void start(PatroniControlStore store) {
-        Thread.ofPlatform().name("events").daemon().start(() -> work(store));
+    /// @param whyGone finds out what has become of a leader whose lease has run out.
+    public void start(PatroniControlStore store, UnaryOperator<String> whyGone) {
+        Changes changes = new Changes(new StoredCauses(store), whyGone);
+        Thread.ofPlatform().name("events").daemon().start(() -> work(store, changes));
     }
 
     public EventLog log() {
@@ -95,8 +97,7 @@ public final class EventKeeper implements AutoCloseable {
         waker.wake();
     }
 
-    private void work(PatroniControlStore store) {
-        Changes changes = new Changes(new StoredCauses(store));
+    private void work(PatroniControlStore store, Changes changes) {
         try {
             while (!closed) {
                 Turn now = turn;

@@ -54,13 +54,16 @@ public final class Guard implements AutoCloseable {
     private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /// @param lateness how long after the deadline the guard came to act.
+    public record Strike(Instant at, Duration lateness) {}
+
     private final GuardProgram program;
     private final GuardPlace place;
     private final Supplier<String> dataDirectory;
     private final Supplier<@Nullable String> unseen;
     private final GuardMailbox desk;
     private final TimeSource time;
-    private final Consumer<Instant> struck;
+    private final Consumer<Strike> struck;
     private final Thread keeper;
     private volatile boolean closed;
     private volatile @Nullable GuardLink link;
@@ -85,7 +88,7 @@ public final class Guard implements AutoCloseable {
             Supplier<@Nullable String> unseen,
             Mode mode,
             TimeSource time,
-            Consumer<Instant> struck) {
+            Consumer<Strike> struck) {
         this.program = program;
         this.place = new GuardPlace(directory);
         this.dataDirectory = dataDirectory;
@@ -99,6 +102,15 @@ public final class Guard implements AutoCloseable {
     public void start() {
         strangers = place.strangers();
         keeper.start();
+    }
+
+    /// Whether a guard runs there.
+    public static boolean standsIn(Path directory) {
+        try {
+            return GuardPlace.isGuard(new GuardPlace(directory).pid());
+        } catch (IOException never) {
+            return false;
+        }
     }
 
     /// Ends guards that earlier agents have left: an armed one must not strike where none is
@@ -322,7 +334,7 @@ public final class Guard implements AutoCloseable {
                         + " (SIGQUIT went first; {} processes needed SIGKILL since this guard began)",
                 at.truncatedTo(ChronoUnit.MILLIS),
                 reply.kills());
-        struck.accept(at);
+        struck.accept(new Strike(at, Duration.ofNanos(reply.latenessNanos())));
     }
 
     /// Sends guards of other versions away, once ours has an order of this life.

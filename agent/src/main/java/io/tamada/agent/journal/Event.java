@@ -28,6 +28,8 @@ public record Event(Instant at, Kind kind, Map<String, Object> fields) {
         FAILURE,
         /// The guard, a process beside the agent, has ended the server.
         GUARD,
+        /// Something has gone wrong, for which decisions may follow.
+        CAUSE,
         /// The agent has begun or ended.
         AGENT,
         /// Lines are missing here: the disk took none.

@@ -159,7 +159,7 @@ public final class SnapshotEvents {
         return seen.times() < MOST_IN_WINDOW;
     }
 
-    static String word(Enum<?> constant) {
+    public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
     }
 }

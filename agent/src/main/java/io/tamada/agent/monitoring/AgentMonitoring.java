@@ -16,20 +16,14 @@ import io.tamada.rest.control.Body;
 import io.tamada.rest.peer.WebQuestions;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Events, meters and overview of one agent, fed by the turns of its loop.
 public final class AgentMonitoring implements Monitoring {
-
-    private static final int MOST_PROXIES = 16;
-    private static final Duration PROXY_SHOWN_FOR = Duration.ofMinutes(1);
 
     private final Supplier<AgentSettings> settings;
     private final TimeSource clock;
@@ -37,7 +31,7 @@ public final class AgentMonitoring implements Monitoring {
     private final EventKeeper events;
     private final LiveMembers live;
     private final Trend trend = new Trend();
-    private final Map<InetAddress, Monotonic> proxies = new ConcurrentHashMap<>();
+    private final Proxies proxies = new Proxies();
     private volatile @Nullable Meters meters;
 
     public AgentMonitoring(
@@ -99,10 +93,8 @@ public final class AgentMonitoring implements Monitoring {
     }
 
     @Override
-    public void checkedBy(InetAddress proxy) {
-        if (proxies.size() < MOST_PROXIES || proxies.containsKey(proxy)) {
-            proxies.put(proxy, clock.now());
-        }
+    public void checkedBy(InetAddress proxy, String state) {
+        proxies.checked(proxy, state, clock.now());
     }
 
     @Override
@@ -124,13 +116,7 @@ public final class AgentMonitoring implements Monitoring {
         }
         ArrayNode etcd = all.putArray("etcd");
         settings.get().etcd3().hosts().forEach(host -> etcd.add(host.toString()));
-        ArrayNode asking = all.putArray("proxies");
-        proxies.values().removeIf(at -> at.plus(PROXY_SHOWN_FOR).isBefore(now));
-        proxies.forEach(
-                (address, at) ->
-                        asking.addObject()
-                                .put("address", address.getHostAddress())
-                                .put("age_ms", at.until(now).toMillis()));
+        proxies.write(all.putArray("proxies"), now);
         trend.write(all.putArray("trend"), now);
         return all.toString();
     }

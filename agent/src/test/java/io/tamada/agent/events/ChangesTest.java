@@ -42,7 +42,7 @@ class ChangesTest implements Changes.Causes {
 
     private static final long MIB = 1 << 20;
 
-    private final Changes changes = new Changes(this);
+    private final Changes changes = new Changes(this, name -> name + " is off");
     private EventLog log = EventLog.EMPTY;
     private LeaderTerm.@Nullable Turn end;
     private ClusterView view =
@@ -143,7 +143,7 @@ class ChangesTest implements Changes.Causes {
         leads("b", 2);
         assertThat(newsAt(61)).containsExactly("failover b", "leader_changed b");
         assertThat(newsAt(2000)).containsExactly("replica_removed a");
-        assertThat(log.json()).doesNotContain("hidden");
+        assertThat(log.json()).contains("a is off").doesNotContain("hidden");
     }
 
     @Test

@@ -54,7 +54,7 @@ final class GuardedNode implements AutoCloseable {
                         () -> node.control.processes().whyUnseen(),
                         FencingStatus.Mode.AUTOMATIC,
                         clock,
-                        strikes::add);
+                        strike -> strikes.add(strike.at()));
         guards.add(guard);
         guard.start();
         await("a guard", () -> guard.rung().state() != FencingStatus.State.UNAVAILABLE);

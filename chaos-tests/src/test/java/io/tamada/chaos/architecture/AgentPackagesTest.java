@@ -26,6 +26,7 @@ class AgentPackagesTest {
                     "agent.journal",
                     "agent.etcd",
                     "agent.run",
+                    "agent.incident",
                     "agent.events",
                     "agent.monitoring",
                     "agent",

@@ -72,7 +72,10 @@ class MonitoringTest {
 
     @Test
     void everybodyHearsOfTheFailoverThatHasKilledTheSender() throws Exception {
-        TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes());
+        TestCluster cluster =
+                CLUSTERS.planned(
+                        ClusterPlan.threeNodes()
+                                .withParameter("shared_preload_libraries", "pg_stat_statements"));
         String hook =
                 "\ntamada: {webhooks: {ops: {url: 'http://127.0.0.1:%d/private-path', secret: %s}}}\n"
                         .formatted(receiver(), SECRET);
@@ -88,6 +91,22 @@ class MonitoringTest {
             prometheus.awaitData(metric);
         }
         checkScrape(cluster, old);
+        Sql.execute(old.postgresPort(), "CREATE EXTENSION pg_stat_statements; SELECT pg_sleep(1)");
+        String inspected =
+                Launched.run(
+                        Launched.As.CALLER,
+                        cluster.directory(),
+                        PATIENCE,
+                        List.of(
+                                "curl",
+                                "-s",
+                                "-d",
+                                "{}",
+                                "-H",
+                                "Tamada-Operator: test",
+                                "http://127.0.0.1:" + old.restPort() + "/ui/inspect"));
+        assertThat(JSON.readTree(inspected).path("heaviest").findValuesAsText("query"))
+                .contains("SELECT pg_sleep($1)");
         Launched stream =
                 follow(
                         cluster,
@@ -144,7 +163,11 @@ class MonitoringTest {
         awaitBoard(prometheus, cluster);
 
         assertThat(cluster.tamada("report", "--failover"))
-                .contains(story, "ran out", "| promote |", old.name() + " is back");
+                .contains(
+                        story,
+                        "ran out; its machine answers, and no agent runs there",
+                        "| promote |",
+                        old.name() + " is back");
         checkArchive(cluster);
     }
 

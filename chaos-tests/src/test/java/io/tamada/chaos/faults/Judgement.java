@@ -1,6 +1,7 @@
 package io.tamada.chaos.faults;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What the judge has found in one repeat. Times are in milliseconds; those of acknowledgements
 /// count from the beginning of the fault.
@@ -37,5 +38,19 @@ public record Judgement(
 
     public boolean passed() {
         return complaints.isEmpty();
+    }
+
+    Judgement and(List<String> more) {
+        return new Judgement(
+                overlap,
+                lastOld,
+                firstNew,
+                afterThaw,
+                outage,
+                acknowledged,
+                lost,
+                longestWait,
+                longestShutOut,
+                Stream.concat(complaints.stream(), more.stream()).toList());
     }
 }

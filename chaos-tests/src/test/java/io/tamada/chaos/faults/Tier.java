@@ -11,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -70,6 +71,7 @@ final class Tier implements AutoCloseable {
             default -> {}
         }
         SplittableRandom random = new SplittableRandom(seed);
+        Instant began = Instant.now();
         LedgerReport report;
         Scene scene;
         TestNode after;
@@ -96,15 +98,16 @@ final class Tier implements AutoCloseable {
         }
         Judgement judgement =
                 Judge.judge(
-                        new Evidence(
-                                report,
-                                scene.faultNanos(),
-                                scene.thawNanos(),
-                                scene.replicationEndNanos(),
-                                primary.name(),
-                                seenAnew,
-                                report.missingOn(after)),
-                        row.expectation());
+                                new Evidence(
+                                        report,
+                                        scene.faultNanos(),
+                                        scene.thawNanos(),
+                                        scene.replicationEndNanos(),
+                                        primary.name(),
+                                        seenAnew,
+                                        report.missingOn(after)),
+                                row.expectation())
+                        .and(Explanation.complaints(row, here.tamada("why"), began));
         return result(
                 row, variant, repeat, seed, judgement, after == primary ? "stayed" : "changed");
     }

@@ -1,6 +1,7 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.agent.journal.Journal;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.PatroniMember;
@@ -8,6 +9,7 @@ import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.Member;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +42,13 @@ public final class WhyCommand extends StoreCommand {
             StoreOptions.Cluster cluster = StoreOptions.read(settings, scope);
             List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
             answers.ask(api, cluster.view().members());
-            tell(new WhyText(scope, cluster.view(), terms, answers.said, answers.silent));
+            tell(api, new WhyText(scope, cluster.view(), terms, answers.said, answers.silent));
         } catch (StoreOptions.Failure failure) {
             List<Member> members = MembersAlone.after(failure, store);
             print(MembersAlone.header(failure));
             answers.ask(api, members);
             tell(
+                    api,
                     new WhyText(
                             scope,
                             MembersAlone.view(members, answers.said),
@@ -55,7 +58,7 @@ public final class WhyCommand extends StoreCommand {
         }
     }
 
-    private void tell(WhyText why) throws StoreOptions.Failure {
+    private void tell(MemberApi api, WhyText why) throws StoreOptions.Failure {
         boolean known =
                 name == null
                         || why.said().containsKey(name)
@@ -66,7 +69,14 @@ public final class WhyCommand extends StoreCommand {
             throw new StoreOptions.Failure(
                     1, name + " is not a member of " + why.scope() + " and has never led it");
         }
-        print(why.of(name));
+        Causes causes = new Causes(Instant.now());
+        for (Member member : why.view().members()) {
+            String each = member.name().value();
+            if (why.said().containsKey(each) && (name == null || name.equals(each))) {
+                causes.add(each, api.get(member, "/events?limit=" + Journal.SHOWN).text());
+            }
+        }
+        print(why.of(name, causes.text()));
     }
 
     /// @param said what each member answers to `/why`.

@@ -34,7 +34,8 @@ record WhyText(
     private static final String RULES = "The rules by their codes: docs/rules.md\n";
 
     /// @param only the member that is asked about; null for the cluster.
-    String of(@Nullable String only) {
+    /// @param causes as [Causes] tells them.
+    String of(@Nullable String only, String causes) {
         StringBuilder text = new StringBuilder();
         if (only == null) {
             leader(text);
@@ -43,7 +44,7 @@ record WhyText(
         } else {
             member(text, only);
         }
-        return text.append('\n').append(RULES).toString();
+        return text.append(causes).append('\n').append(RULES).toString();
     }
 
     private void next(StringBuilder text) {
@@ -157,7 +158,7 @@ record WhyText(
         LeaderTerm.Turn ended = term.ended();
         if (ended == null) {
             return "It left no reason why that ended: its lease ran out, or was taken, while it could"
-                    + " not write to etcd (it died, hung or was cut off).";
+                    + " not write to etcd.";
         }
         LeaderTerm next =
                 terms.stream()

@@ -55,7 +55,7 @@ class WhyTextTest {
                                                 {"why_not": "tag nofailover",
                                                 "decision": {"rule": "F810"}}""")),
                                 Map.of())
-                        .of(null);
+                        .of(null, "");
 
         assertThat(text)
                 .contains(
@@ -82,14 +82,15 @@ class WhyTextTest {
                         Map.of("b", json("{\"decision\": {\"rule\": \"E730\"}}")),
                         Map.of("c", "does not answer (refused)"));
 
-        assertThat(why.of(null))
+        assertThat(why.of(null, ""))
                 .contains(
                         "Nobody leads demo.",
                         "That ended at T3 by R540: handing over\n",
                         "  b: nothing speaks against it\n",
                         "  c: it does not answer (refused); who does not answer cannot be elected");
-        assertThat(why.of("c")).contains("c does not lead demo.", "To lead: it does not answer");
-        assertThat(why.of("b")).contains("It led from T1", "That ended at T3");
+        assertThat(why.of("c", ""))
+                .contains("c does not lead demo.", "To lead: it does not answer");
+        assertThat(why.of("b", "")).contains("It led from T1", "That ended at T3");
     }
 
     private static LeaderTerm term(String leader, long epoch, String from, @Nullable String until) {
@@ -104,7 +105,7 @@ class WhyTextTest {
     }
 
     private static String why(ClusterView view, LeaderTerm... terms) {
-        return new WhyText("demo", view, List.of(terms), Map.of(), Map.of()).of(null);
+        return new WhyText("demo", view, List.of(terms), Map.of(), Map.of()).of(null, "");
     }
 
     /// It answers every path that it does not know with 503, however well it is.
@@ -121,7 +122,7 @@ class WhyTextTest {
     private static String nextToB(Member patroni) {
         Map<String, String> silent = Map.of("c", PatroniMember.TELLS_NOTHING);
         return new WhyText("demo", Sights.view("b", B, patroni), List.of(), Map.of(), silent)
-                .of(null);
+                .of(null, "");
     }
 
     @Test

@@ -20,6 +20,7 @@ final class Endpoint {
     private @Nullable ManagedChannel channel;
     private @Nullable SslContext certificates;
     private boolean retired;
+    private boolean unreachable;
     private final AtomicLong unansweredNanos = new AtomicLong();
     private volatile long avoidedUntilNanos = System.nanoTime();
     private volatile long clusterId;
@@ -52,6 +53,20 @@ final class Endpoint {
             channel = factory.open(address);
         }
         return channel;
+    }
+
+    /// Whether the last attempt to connect has failed. It begins the next one, and sends no
+    // request.
+    synchronized boolean isUnreachable() {
+        ConnectivityState state =
+                channel == null ? ConnectivityState.IDLE : channel.getState(false);
+        if (state != ConnectivityState.READY) {
+            var _ = channel().getState(/* requestConnection= */ true);
+        }
+        unreachable =
+                state == ConnectivityState.TRANSIENT_FAILURE
+                        || (unreachable && state != ConnectivityState.READY);
+        return unreachable;
     }
 
     /// Calls under way come to their end; no other one leaves from now on.

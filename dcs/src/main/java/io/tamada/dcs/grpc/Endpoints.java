@@ -95,6 +95,14 @@ final class Endpoints {
                 .toList();
     }
 
+    List<String> unreachable() {
+        return ring.all().stream().filter(Endpoint::isUnreachable).map(Endpoint::toString).toList();
+    }
+
+    synchronized long term() {
+        return highestTerm;
+    }
+
     /// The one that answered last, or is asked first; null when none is known yet.
     @Nullable Endpoint current() {
         Ring now = ring;

@@ -91,6 +91,16 @@ public final class EtcdConnection implements AutoCloseable {
         return endpoints.count();
     }
 
+    /// The endpoints that take no connection. Whoever asks keeps a connection to each.
+    public List<String> unreachable() {
+        return endpoints.unreachable();
+    }
+
+    /// It rises with each election within etcd; zero before the first answer.
+    public long raftTerm() {
+        return endpoints.term();
+    }
+
     public EtcdKv kv() {
         return kv;
     }

@@ -154,6 +154,21 @@ public final class InstanceProcesses {
         return found;
     }
 
+    /// The pids of those that SIGSTOP or a debugger holds; none when that cannot be told now.
+    public List<String> stopped() {
+        try {
+            return find().stream()
+                    .filter(
+                            pid ->
+                                    stat(pid) instanceof String stat
+                                            && field(stat, 3).equalsIgnoreCase("T"))
+                    .map(pid -> pid == postmasterPid ? pid + " (the postmaster)" : pid.toString())
+                    .toList();
+        } catch (IllegalStateException | UncheckedIOException unknown) {
+            return List.of();
+        }
+    }
+
     /// The postmaster as the kernel knows it, for when somebody has removed its lock file; zero
     /// when there is none.
     ///

@@ -147,7 +147,10 @@ final class RequestGate extends ChannelDuplexHandler {
             }
             if (PRIMARY.equals(route.read())
                     && context.channel().remoteAddress() instanceof InetSocketAddress proxy) {
-                api.monitoring().checkedBy(proxy.getAddress());
+                api.monitoring()
+                        .checkedBy(
+                                proxy.getAddress(),
+                                request.headers().get("X-Haproxy-Server-State", ""));
             }
             if (STATUS.equals(route.read()) && isAgent(request)) {
                 commandRunning = true;
