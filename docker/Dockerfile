@@ -1,4 +1,4 @@
-# One container is one node: PostgreSQL, the agent, etcd and HAProxy in one image.
+# One container is one node: PostgreSQL, the agent, etcd, HAProxy and PgBouncer in one image.
 #
 #   docker build -f docker/Dockerfile -t tamada .
 #
@@ -31,7 +31,7 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
         && /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y; \
     fi \
     && apt-get install -y --no-install-recommends \
-        "postgresql-$PG_MAJOR" etcd-server etcd-client haproxy openssl curl ca-certificates libnss-extrausers \
+        "postgresql-$PG_MAJOR" etcd-server etcd-client haproxy pgbouncer openssl curl ca-certificates libnss-extrausers \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
     && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete
@@ -67,7 +67,7 @@ LABEL org.opencontainers.image.title="Tamada" \
 
 # A node that is to leave nothing behind has its PGDATA at /srv/node/data.
 VOLUME /var/lib/postgresql
-EXPOSE 5432 8008 2379 2380
+EXPOSE 5432 6432 6433 8008 2379 2380
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s \
     CMD curl --fail --silent --max-time 2 --output /dev/null "http://127.0.0.1:${PATRONI_API_PORT:-8008}/liveness"
 # PID 1 is a small C program: it reaps, passes signals on, and starts a dead agent anew while PostgreSQL lives on.

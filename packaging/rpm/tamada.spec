@@ -6,6 +6,7 @@ License: See /usr/share/doc/tamada/copyright
 Requires: glibc >= %{glibc}, libstdc++, openssl, postgresql-server, util-linux, findutils
 # Red Hat itself has no package of etcd; the PostgreSQL project's repository has.
 Recommends: etcd, haproxy
+Suggests: pgbouncer
 AutoReqProv: no
 
 %description

@@ -12,6 +12,7 @@ import io.tamada.dcs.codec.Secrets;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
+import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.control.ControlApi;
 import io.tamada.rest.control.PageRequests;
@@ -34,6 +35,7 @@ final class AgentApi {
             LinuxPostgresControl postgres,
             AgentJournal journal,
             AgentMonitoring monitoring,
+            PoolerApi poolers,
             ControlStore control,
             Runnable reload,
             @Nullable NodeServices node) {
@@ -44,7 +46,7 @@ final class AgentApi {
                         shared.probe,
                         shared.deadline,
                         shared.clock,
-                        facts(shared, journal, monitoring));
+                        facts(shared, journal, monitoring, poolers));
         if (node != null) {
             reads.ofNode(node.greetings(), node::membership);
         }
@@ -74,10 +76,12 @@ final class AgentApi {
                                         new WebQuestions(
                                                 SettingsMapping.peers(shared.settings.get())),
                                         () -> inspect(postgres)),
+                                poolers,
                                 monitoring.events()::commanded)));
     }
 
-    private static AgentFacts facts(Shared shared, AgentJournal journal, Monitoring monitoring) {
+    private static AgentFacts facts(
+            Shared shared, AgentJournal journal, Monitoring monitoring, PoolerApi poolers) {
         AgentLog log = AgentLog.installed();
         return new AgentFacts(
                 shared::storeLastSeenEpochSeconds,
@@ -85,7 +89,8 @@ final class AgentApi {
                 () -> log == null ? 0 : log.recordsLost(),
                 journal.file()::latest,
                 journal.why(),
-                monitoring);
+                monitoring,
+                poolers);
     }
 
     private static String inspect(LinuxPostgresControl postgres) {

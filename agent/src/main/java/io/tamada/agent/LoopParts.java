@@ -7,9 +7,13 @@ import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.HaLoop;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.StoreLossPorts;
+import io.tamada.core.member.MemberProfile;
+import io.tamada.core.net.HostPort;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.Fencing;
+import io.tamada.core.port.Poolers;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
@@ -27,7 +31,8 @@ record LoopParts(
         LinuxPostgresControl postgres,
         ClusterRecordFile record,
         AgentJournal journal,
-        HttpPeerProbe peers) {
+        HttpPeerProbe peers,
+        Poolers poolers) {
 
     /// @param identity id of this installation, kept beside the data directory.
     HaLoop loop(ClusterStore store, Fencing fences, String identity) {
@@ -39,15 +44,28 @@ record LoopParts(
                         fences,
                         storeLoss(),
                         shared.orders,
+                        poolers,
                         shared.clock,
                         new LogJournal(overrule(), journal.file(), shared.clock)),
-                () ->
-                        SettingsMapping.profile(shared.settings.get(), identity)
-                                .withScheduledRestart(shared.restarts.json()),
+                () -> profile(identity),
                 shared.settings::over,
                 bootstrapConfig(),
                 shared.deadline,
                 shared.snapshots);
+    }
+
+    private MemberProfile profile(String identity) {
+        AgentSettings now = shared.settings.get();
+        MemberProfile profile =
+                SettingsMapping.profile(now, identity).withScheduledRestart(shared.restarts.json());
+        Snapshot last = shared.snapshots.latest();
+        if (last == null || !last.config().pooling().enabled()) {
+            return profile;
+        }
+        HostPort pooler =
+                new HostPort(
+                        now.postgresql().connectAddress().host(), now.tamada().pooler().port());
+        return profile.withProxyUrl("postgres://" + pooler + "/" + now.postgresql().database());
     }
 
     private StoreLossPorts storeLoss() {

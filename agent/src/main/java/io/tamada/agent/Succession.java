@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.run.StandInMark;
 import io.tamada.core.decision.Action;
 import io.tamada.core.lease.LeaderLease;
@@ -29,10 +30,12 @@ final class Succession {
 
     private final Shared shared;
     private final StandInMark mark;
+    private final NodePoolers poolers;
     private final AtomicBoolean asked = new AtomicBoolean();
     private boolean isLastTurn;
 
-    Succession(Shared shared, Path dataDirectory) {
+    Succession(Shared shared, Path dataDirectory, NodePoolers poolers) {
+        this.poolers = poolers;
         this.shared = shared;
         this.mark = StandInMark.of(dataDirectory);
     }
@@ -98,6 +101,7 @@ final class Succession {
         Snapshot last = shared.snapshots.latest();
         return last != null
                 && last.self() != null
+                && !poolers.isBeingAdopted()
                 && !(last.lease() instanceof LeaderLease.FormerLife)
                 && (last.postgres().isDown()
                         || HealthFacts.recentStatus(shared.probe.latest(), shared.clock.now())

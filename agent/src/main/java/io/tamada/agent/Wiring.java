@@ -4,6 +4,10 @@ import io.tamada.agent.events.EventKeeper;
 import io.tamada.agent.guard.Guard;
 import io.tamada.agent.log.Critical;
 import io.tamada.agent.monitoring.AgentMonitoring;
+import io.tamada.agent.pooler.NodePoolers;
+import io.tamada.agent.pooler.PlannedPause;
+import io.tamada.agent.pooler.PoolerPeers;
+import io.tamada.agent.pooler.PoolerRequests;
 import io.tamada.agent.run.LateControlStore;
 import io.tamada.agent.run.LoopThread;
 import io.tamada.agent.run.NameCheck;
@@ -73,6 +77,8 @@ public final class Wiring {
     private final AgentJournal journal;
     private final AgentMonitoring monitoring;
     private final LateControlStore control = new LateControlStore();
+    private final NodePoolers poolers;
+    private final PlannedPause pause;
     private final RestServer rest;
     private final Succession succession;
     private volatile AgentSettings startedWith;
@@ -112,17 +118,33 @@ public final class Wiring {
                         () -> SettingsMapping.scripts(shared.settings.get()),
                         shared::isRestarting,
                         shared::mayWrite);
-        this.journal =
-                new AgentJournal(
-                        beside, shared.clock, new WebQuestions(SettingsMapping.peers(settings)));
-        this.monitoring = new AgentMonitoring(shared.settings, shared.clock, journal.why().terms());
+        WebQuestions members = new WebQuestions(SettingsMapping.peers(settings));
+        this.journal = new AgentJournal(beside, shared.clock, members);
+        this.poolers = new NodePoolers(shared.settings, postgres.pooled(), shared.clock);
+        PoolerPeers poolerPeers = new PoolerPeers(members, shared::rest);
+        this.pause =
+                new PlannedPause(
+                        settings.name(),
+                        poolerPeers,
+                        postgres.pooled(),
+                        shared.clock,
+                        shared.waker::wake);
+        this.monitoring =
+                new AgentMonitoring(shared.settings, shared.clock, journal.why().terms(), poolers);
         this.record =
                 new ClusterRecordFile(
                         beside, data, settings.scope(), settings.name(), shared.waker::wake);
         this.rest =
                 AgentApi.server(
-                        shared, postgres, journal, monitoring, control, this::readAgain, node);
-        this.succession = new Succession(shared, data);
+                        shared,
+                        postgres,
+                        journal,
+                        monitoring,
+                        new PoolerRequests(poolers, pause, poolerPeers, shared.snapshots),
+                        control,
+                        this::readAgain,
+                        node);
+        this.succession = new Succession(shared, data, poolers);
     }
 
     private int run() {
@@ -252,7 +274,7 @@ public final class Wiring {
                         () -> !(postgres.observe().directory() instanceof DataDirectory.Empty));
         Fences fences = new Fences(settings, postgres, shared, journal::guardStruck);
         HaLoop turns =
-                new LoopParts(settings, shared, postgres, record, journal, peers)
+                new LoopParts(settings, shared, postgres, record, journal, peers, pause)
                         .loop(store(etcd, name), fences.ladder(), profile.identity());
         loop = turns;
         if (stopping) {
@@ -267,6 +289,10 @@ public final class Wiring {
                 LOG.info("{}", exit.reason());
             } else if (exit.code() != 0) {
                 Critical.say(Wiring.class, exit.reason());
+            }
+            // They stay where the server does: for a successor, and in pause.
+            if (exit.code() != Succession.EXIT_CODE && !shared.isPaused()) {
+                poolers.stop();
             }
             return exit.code();
         } catch (RuntimeException | Error failure) {
@@ -327,6 +353,8 @@ public final class Wiring {
 
     /// After every turn of the loop.
     private void observed(Snapshot snapshot) {
+        poolers.observed(snapshot);
+        pause.observed(snapshot);
         journal.observed(snapshot);
         monitoring.observed(snapshot);
         Member self = snapshot.self();

@@ -2,10 +2,12 @@ package io.tamada.cli;
 
 import io.tamada.agent.run.Version;
 import io.tamada.cli.change.ClusterRoleCommand;
+import io.tamada.cli.change.DrillCommand;
 import io.tamada.cli.change.EditConfigCommand;
 import io.tamada.cli.change.FlushCommand;
 import io.tamada.cli.change.LeaderCommand;
 import io.tamada.cli.change.PauseCommand;
+import io.tamada.cli.change.PoolingCommand;
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.cli.change.ReloadCommand;
 import io.tamada.cli.change.RemoveCommand;
@@ -80,6 +82,8 @@ public final class CommandLines {
                 PauseCommand.Off.class,
                 RestartCommand.class,
                 RestartAgentCommand.class,
+                PoolingCommand.class,
+                DrillCommand.class,
                 ReloadCommand.class,
                 ReinitCommand.class,
                 GenerateCompletionCommand.class,

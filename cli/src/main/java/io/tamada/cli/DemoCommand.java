@@ -39,6 +39,9 @@ final class DemoCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Leave the files where they are at the end.")
     private boolean keep;
 
+    @Option(names = "--pooling", description = "Run PgBouncer on every node, and write through it.")
+    private boolean pooling;
+
     @Option(
             names = "--for",
             paramLabel = "TIME",
@@ -85,7 +88,14 @@ final class DemoCommand implements Callable<Integer> {
         }
         return Demo.run(
                 new Demo.Options(
-                        nodes, keep, runFor, killEvery, reviveAfter, agentCommand, postgresBin));
+                        nodes,
+                        keep,
+                        runFor,
+                        killEvery,
+                        reviveAfter,
+                        agentCommand,
+                        postgresBin,
+                        pooling));
     }
 
     private void check(String option, int count) {

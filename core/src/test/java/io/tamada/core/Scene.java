@@ -8,6 +8,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.FailsafeMembers;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.decision.Decider;
@@ -26,6 +27,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.order.PoolerPause;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LeaderSlots;
@@ -73,6 +75,7 @@ public final class Scene {
     private LocalKnowledge knowledge = LocalKnowledge.NONE;
     private @Nullable OrderProgress orderProgress;
     private @Nullable Switchover switchover;
+    private @Nullable PoolerPause poolers;
     private @Nullable Duration requestDueIn;
     private @Nullable Duration pauseEndsIn;
     private @Nullable Monotonic leaderlessSince;
@@ -474,7 +477,8 @@ public final class Scene {
                         .rejoinState(rejoinState)
                         .switchover(switchover)
                         .order(orderProgress)
-                        .build());
+                        .build(),
+                poolers);
     }
 
     private @Nullable LeaderKey leaderKey() {
@@ -490,5 +494,12 @@ public final class Scene {
 
     public Decision decide() {
         return Decider.decide(observation());
+    }
+
+    /// With pooling on.
+    public Scene pooling(@Nullable PoolerPause answer) {
+        config = config.withPooling(PoolingSettings.OFF.withEnabled(true));
+        poolers = answer;
+        return this;
     }
 }

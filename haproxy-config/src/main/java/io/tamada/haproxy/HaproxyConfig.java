@@ -32,6 +32,7 @@ public final class HaproxyConfig {
                 + frontends(settings.listen())
                 + backend(ProxyBackend.PRIMARY, settings, slots)
                 + backend(ProxyBackend.REPLICAS, settings, slots)
+                + (settings.pooledPort() == 0 ? "" : pooled(settings, slots))
                 + statistics(settings.listen());
     }
 
@@ -117,6 +118,28 @@ public final class HaproxyConfig {
                         ProxyBackend.REPLICAS.label());
     }
 
+    private static String pooled(ProxySettings settings, ProxySlots slots) {
+        return """
+            # Every member's pooler points at the leader, so these sessions outlive a change of roles.
+            frontend pooled_read_write
+                bind %1$s:%2$d
+                option tcplog
+                default_backend poolers
+
+            frontend pooled_read_only
+                bind %1$s:%3$d
+                option tcplog
+                default_backend read_poolers
+
+            """
+                        .formatted(
+                                settings.listen().address(),
+                                settings.pooledPort(),
+                                settings.pooledPort() + 1)
+                + backend(ProxyBackend.POOLERS, settings, slots)
+                + backend(ProxyBackend.READ_POOLERS, settings, slots);
+    }
+
     private static String backend(ProxyBackend backend, ProxySettings settings, ProxySlots slots) {
         var out = new StringBuilder();
         out.append("backend ").append(backend.label()).append('\n');
@@ -127,19 +150,25 @@ public final class HaproxyConfig {
                                 # At most one member answers 200: the holder of a valid leader lease.
                                 balance first
                             """);
-            case REPLICAS ->
+            case REPLICAS, POOLERS, READ_POOLERS ->
                     out.append("    balance ").append(settings.reads().algorithm()).append('\n');
+        }
+        // A paused pooler lets logins wait.
+        if (!backend.isPooled()) {
+            out.append(
+                    """
+                # A server that takes a connection and never answers on it: the client gets an error.
+                tcp-response inspect-delay 4s
+                tcp-response content accept if { res.len gt 0 }
+                tcp-response content reject
+            """);
         }
         out.append(
                 """
-                    # A server that takes a connection and never answers on it: the client gets an error.
-                    tcp-response inspect-delay 4s
-                    tcp-response content accept if { res.len gt 0 }
-                    tcp-response content reject
-                    # Some versions (3.0.11 is one) never wake a client that is still connecting when its
-                    # server is marked down, unless a filter looks on. This one does nothing else.
-                    filter trace quiet
-                """);
+                # Some versions (3.0.11 is one) never wake a client that is still connecting when its
+                # server is marked down, unless a filter looks on. This one does nothing else.
+                filter trace quiet
+            """);
         out.append("    option httpchk\n");
         if (backend == ProxyBackend.PRIMARY) {
             out.append(
@@ -155,7 +184,8 @@ public final class HaproxyConfig {
         }
         out.append("\n    http-check expect status 200\n");
         out.append(serverDefaults(settings));
-        slots.taken().forEach((slot, member) -> out.append(server(slot, member, settings)));
+        slots.taken()
+                .forEach((slot, member) -> out.append(server(backend, slot, member, settings)));
         out.append(freeSlots(settings, slots)).append('\n');
         return out.toString();
     }
@@ -189,13 +219,14 @@ public final class HaproxyConfig {
         };
     }
 
-    private static String server(int slot, ProxyMember member, ProxySettings settings) {
+    private static String server(
+            ProxyBackend backend, int slot, ProxyMember member, ProxySettings settings) {
         return "    # "
                 + member.name()
                 + "\n    server "
                 + ProxySlots.serverName(slot)
                 + ' '
-                + member.endpoint()
+                + member.endpoint(backend)
                 + " port "
                 + member.restPort()
                 + (settings.lookedUp().contains(member.host()) ? " resolvers names" : "")

@@ -6,7 +6,13 @@ import java.util.regex.Pattern;
 /// checks.
 ///
 /// Both are asked at the same `host`, which is a name or an address without port or brackets.
-public record ProxyMember(String name, String host, int postgresPort, int restPort) {
+///
+/// @param poolerPort of its read-write pooler, where there is pooling; the next is the read-only
+// one.
+public record ProxyMember(
+        String name, String host, int postgresPort, int restPort, int poolerPort) {
+
+    public static final int USUAL_POOLER_PORT = 6432;
 
     private static final int HIGHEST_PORT = 65_535;
     private static final int HIGHEST_OCTET = 255;
@@ -25,6 +31,19 @@ public record ProxyMember(String name, String host, int postgresPort, int restPo
         }
         requirePort(name, "PostgreSQL", postgresPort);
         requirePort(name, "REST", restPort);
+        requirePort(name, "pooler", poolerPort);
+    }
+
+    public ProxyMember(String name, String host, int postgresPort, int restPort) {
+        this(name, host, postgresPort, restPort, USUAL_POOLER_PORT);
+    }
+
+    int port(ProxyBackend backend) {
+        return switch (backend) {
+            case PRIMARY, REPLICAS -> postgresPort;
+            case POOLERS -> poolerPort;
+            case READ_POOLERS -> poolerPort + 1;
+        };
     }
 
     /// Whether the host is an address, which the runtime socket can set, or a name, which it
@@ -46,8 +65,8 @@ public record ProxyMember(String name, String host, int postgresPort, int restPo
     }
 
     /// `host:port` as a configuration file spells it, an IPv6 address in brackets.
-    String endpoint() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + postgresPort;
+    String endpoint(ProxyBackend backend) {
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port(backend);
     }
 
     private static void requirePort(String name, String which, int port) {

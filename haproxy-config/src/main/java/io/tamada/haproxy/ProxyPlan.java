@@ -32,6 +32,9 @@ public sealed interface ProxyPlan {
         for (ProxyBackend backend : ProxyBackend.values()) {
             List<ServerState> servers =
                     live.stream().filter(server -> server.backend() == backend).toList();
+            if (backend.isPooled() && servers.isEmpty()) {
+                continue;
+            }
             for (int slot : after.taken().keySet()) {
                 if (servers.stream().noneMatch(server -> server.slot() == slot)) {
                     return new ReloadNeeded(
@@ -77,7 +80,7 @@ public sealed interface ProxyPlan {
     private static void occupy(ServerState server, ProxyMember member, List<String> commands) {
         commands.add(
                 "set server %s addr %s port %d"
-                        .formatted(server.server(), member.host(), member.postgresPort()));
+                        .formatted(server.server(), member.host(), member.port(server.backend())));
         commands.add("set server %s check-port %d".formatted(server.server(), member.restPort()));
         admit(server, commands);
     }

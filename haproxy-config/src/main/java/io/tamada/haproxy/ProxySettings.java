@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Everything of a configuration that is not the members.
 ///
@@ -15,6 +16,8 @@ import java.util.Set;
 /// @param maxConnections clients at one time, both ports together
 /// @param lookedUp host names that are looked up again and again, with the name servers of
 ///     `/etc/resolv.conf`; all others once, when HAProxy starts
+/// @param pooledPort leads to the read-write poolers, the next one to the read-only ones; zero for
+// none
 @RecordBuilder
 public record ProxySettings(
         Listen listen,
@@ -25,7 +28,8 @@ public record ProxySettings(
         Path runtimeSocket,
         Duration oldWorkerLife,
         int maxConnections,
-        Set<String> lookedUp)
+        Set<String> lookedUp,
+        int pooledPort)
         implements ProxySettingsBuilder.With {
 
     /// The longest path that the kernel takes for a Unix socket (`sun_path`, less its final
@@ -58,6 +62,18 @@ public record ProxySettings(
         }
         if (oldWorkerLife.toSeconds() < 1) {
             throw new IllegalArgumentException("an old worker lives at least one second");
+        }
+        if (pooledPort < 0
+                || pooledPort > 65_534
+                || (pooledPort > 0
+                        && IntStream.of(
+                                        listen.writePort(),
+                                        listen.readPort(),
+                                        listen.statisticsPort())
+                                .anyMatch(port -> port == pooledPort || port == pooledPort + 1))) {
+            throw new IllegalArgumentException(
+                    "pooled port: found %d, expected one that is free, as is the next"
+                            .formatted(pooledPort));
         }
         if (maxConnections < 1) {
             throw new IllegalArgumentException("max connections: at least 1");
@@ -95,6 +111,7 @@ public record ProxySettings(
                 Path.of("/run/haproxy/admin.sock"),
                 Duration.ofSeconds(10),
                 1_000,
-                Set.of());
+                Set.of(),
+                0);
     }
 }

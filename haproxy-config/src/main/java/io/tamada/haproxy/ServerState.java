@@ -79,7 +79,7 @@ public record ServerState(
         boolean sameHost =
                 member.host().equals(hostName)
                         || (address != null && isSameAddress(member.host(), address));
-        return sameHost && port == member.postgresPort() && checkPort == member.restPort();
+        return sameHost && port == member.port(backend) && checkPort == member.restPort();
     }
 
     /// HAProxy writes an IPv6 address in its shortest form, and others do not.

@@ -37,6 +37,7 @@ import io.tamada.postgres.operation.ServerStart;
 import io.tamada.postgres.operation.ServerStop;
 import io.tamada.postgres.operation.StatusChanges;
 import io.tamada.postgres.operation.UnarchivedWal;
+import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.server.Inspection;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.InstanceProcesses;
@@ -370,5 +371,9 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
 
     public Inspection inspection() {
         return new Inspection(instance);
+    }
+
+    public PooledServer pooled() {
+        return new PooledServer(settings, instance.sessions());
     }
 }

@@ -23,7 +23,8 @@ public record AgentFacts(
         LongSupplier logRecordsLost,
         IntFunction<List<String>> events,
         Why why,
-        Monitoring monitoring) {
+        Monitoring monitoring,
+        PoolerApi poolers) {
 
     /// What explains the present.
     ///

@@ -393,6 +393,7 @@ public final class World implements TimeSource {
                         () -> reloads++,
                         restarts,
                         new PageRequests(snapshots, new WebQuestions(), () -> "{\"agent_log\":[]}"),
+                        new NoPoolers(),
                         _ -> {}));
     }
 
@@ -415,6 +416,7 @@ public final class World implements TimeSource {
                                 () -> Instant.parse("2026-01-02T03:04:05Z"),
                                 () -> Instant.parse("2026-01-02T03:00:00Z"),
                                 () -> terms),
-                        monitoring));
+                        monitoring,
+                        new NoPoolers()));
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.agent.cluster;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.haproxy.ProxyMember;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,8 @@ public record ClusterDocument(String scope, List<Member> members) {
             String host,
             int port,
             OptionalLong timeline,
-            OptionalLong lagBytes) {
+            OptionalLong lagBytes,
+            int poolerPort) {
 
         public boolean leads() {
             return role.equals("leader") || role.equals("standby_leader");
@@ -99,7 +101,8 @@ public record ClusterDocument(String scope, List<Member> members) {
                 node.path("host").asText(""),
                 node.path("port").asInt(0),
                 number(node.path("timeline")),
-                number(node.path("lag")));
+                number(node.path("lag")),
+                node.path("pooler_port").asInt(ProxyMember.USUAL_POOLER_PORT));
     }
 
     private static OptionalLong number(JsonNode node) {

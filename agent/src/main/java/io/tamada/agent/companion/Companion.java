@@ -129,6 +129,11 @@ public final class Companion implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
+    /// Null when none runs.
+    public synchronized @Nullable CompanionProcess process() {
+        return isRunning() ? process : null;
+    }
+
     /// Whether [#keepRunning] was said last.
     public synchronized boolean isWanted() {
         return wanted == Wanted.RUNNING;

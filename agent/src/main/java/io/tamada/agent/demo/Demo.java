@@ -2,6 +2,7 @@ package io.tamada.agent.demo;
 
 import io.tamada.agent.demo.DemoSettings.AgentAccount;
 import io.tamada.agent.demo.DemoSettings.Disk;
+import io.tamada.agent.pooler.PgBouncerRelease;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ public final class Demo {
             @Nullable Duration killEvery,
             Duration reviveAfter,
             @Nullable String agentCommand,
-            @Nullable Path postgresBin) {}
+            @Nullable Path postgresBin,
+            boolean pooling) {}
 
     public static boolean hasServer(Path directory) {
         return Binaries.holdsServer(directory);
@@ -83,6 +85,13 @@ public final class Demo {
     }
 
     private static DemoSettings settings(Options options) throws DemoFailure {
+        try {
+            if (options.pooling()) {
+                var _ = PgBouncerRelease.find(null);
+            }
+        } catch (IOException missing) {
+            throw new DemoFailure(String.valueOf(missing.getMessage()), missing);
+        }
         String other = options.agentCommand();
         Path programs = options.postgresBin();
         return new DemoSettings(
@@ -93,7 +102,8 @@ public final class Demo {
                 options.reviveAfter(),
                 other == null ? ownAgent() : List.of(other.strip().split("\\s+")),
                 other == null ? AgentAccount.AS_STARTED : AgentAccount.UNPRIVILEGED,
-                programs == null ? Binaries.postgres() : programs);
+                programs == null ? Binaries.postgres() : programs,
+                options.pooling());
     }
 
     /// `tamada agent` by the launcher that started us, or else by our own Java command line,

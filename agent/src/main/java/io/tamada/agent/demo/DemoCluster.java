@@ -62,7 +62,8 @@ final class DemoCluster {
                                         ports.write(),
                                         ports.read(),
                                         ports.statistics()))
-                        .withRuntimeSocket(socket);
+                        .withRuntimeSocket(socket)
+                        .withPooledPort(settings.pooling() ? ports.pooled() : 0);
         for (int index = 0; index < settings.nodes(); index++) {
             nodes.add(node(index));
         }
@@ -132,9 +133,17 @@ final class DemoCluster {
         for (DemoNode node : nodes) {
             members.add(
                     new ProxyMember(
-                            node.name(), "127.0.0.1", node.postgresPort(), node.restPort()));
+                            node.name(),
+                            "127.0.0.1",
+                            node.postgresPort(),
+                            node.restPort(),
+                            poolerPort(node)));
         }
         return members;
+    }
+
+    private int poolerPort(DemoNode node) {
+        return ports.poolers().get(ports.rest().indexOf(node.restPort()));
     }
 
     void startNodes() throws DemoFailure {
@@ -165,7 +174,9 @@ final class DemoCluster {
                                 ports.etcdClient(),
                                 directory.root().resolve(node.name()),
                                 settings.postgresBin(),
-                                secrets)
+                                secrets,
+                                settings.pooling(),
+                                poolerPort(node))
                         .render());
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.agent.demo;
 
+import io.tamada.agent.settings.PoolerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +15,8 @@ import java.util.function.IntPredicate;
 ///
 /// @param rest one for each node that there may ever be
 /// @param postgres likewise
+/// @param pooled where HAProxy leads to the poolers; it takes the next port too, as each of
+// `poolers` does
 /// @param notices one sentence for each port that had to move
 record DemoPorts(
         int write,
@@ -23,10 +26,13 @@ record DemoPorts(
         int etcdPeer,
         List<Integer> rest,
         List<Integer> postgres,
+        int pooled,
+        List<Integer> poolers,
         List<String> notices) {
 
     private static final int FIRST_REST = 8008;
     private static final int FIRST_POSTGRES = 5442;
+    private static final int FIRST_POOLER = 6442;
     private static final int HIGHEST = 65_535;
 
     DemoPorts {
@@ -58,7 +64,22 @@ record DemoPorts(
                 notices.addAll(choice.notices);
             }
         }
-        return new DemoPorts(write, read, statistics, client, peer, rest, postgres, notices);
+        int pooled = choice.pair(PoolerSettings.USUAL_PORT);
+        var poolers = new ArrayList<Integer>();
+        while (poolers.size() < Demo.MOST_NODES) {
+            poolers.add(choice.pair(FIRST_POOLER));
+        }
+        return new DemoPorts(
+                write,
+                read,
+                statistics,
+                client,
+                peer,
+                rest,
+                postgres,
+                pooled,
+                List.copyOf(poolers),
+                notices);
     }
 
     private static final class Choice {
@@ -73,6 +94,12 @@ record DemoPorts(
                 wanted.add(FIRST_REST + node);
                 wanted.add(FIRST_POSTGRES + node);
             }
+        }
+
+        /// The first of two in a row.
+        int pair(int port) throws DemoFailure {
+            int first = of("a pooler", port);
+            return of("a pooler", first + 1) == first + 1 ? first : pair(first + 2);
         }
 
         /// The port itself, or the next free one that nothing else of the demo would like to

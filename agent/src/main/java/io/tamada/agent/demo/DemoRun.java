@@ -66,7 +66,8 @@ final class DemoRun {
         this.wanted = settings.nodes();
         this.order = new SizeOrder(directory);
         this.database = new DemoDatabase(ports.write(), cluster.secrets());
-        this.writer = new Writer(ports.write(), cluster.secrets());
+        this.writer =
+                new Writer(settings.pooling() ? ports.pooled() : ports.write(), cluster.secrets());
     }
 
     static DemoRun prepare(DemoSettings settings, Screen screen, Keyboard keyboard)
@@ -395,6 +396,14 @@ final class DemoRun {
                                         : " and removes every file."),
                         "")) {
             screen.say(line);
+        }
+        if (settings.pooling()) {
+            screen.say(
+                    "The writer goes through PgBouncer: psql %s%d/demo; read-only on %d"
+                            .formatted(user, ports.pooled(), ports.pooled() + 1));
+            screen.say(
+                    "A switchover does not interrupt it: tamada -c %s drill switchover"
+                            .formatted(directory.root().resolve("node1.yml")));
         }
     }
 

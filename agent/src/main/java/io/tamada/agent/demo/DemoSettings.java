@@ -22,7 +22,8 @@ record DemoSettings(
         Duration reviveAfter,
         List<String> agentCommand,
         AgentAccount agentAccount,
-        Path postgresBin) {
+        Path postgresBin,
+        boolean pooling) {
 
     DemoSettings {
         agentCommand = List.copyOf(agentCommand);

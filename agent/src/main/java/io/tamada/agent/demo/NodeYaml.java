@@ -12,10 +12,13 @@ record NodeYaml(
         int etcdPort,
         Path directory,
         Path postgresBin,
-        DemoSecrets secrets) {
+        DemoSecrets secrets,
+        boolean pooling,
+        int poolerPort) {
 
     String render() {
-        NewCluster times = new NewCluster(NewCluster.USUAL_TTL, NewCluster.Synchronous.OFF);
+        NewCluster times =
+                new NewCluster(NewCluster.USUAL_TTL, NewCluster.Synchronous.OFF, pooling);
         return """
         # One node of the demo. Patroni's own format: see its documentation for every key.
 
@@ -33,6 +36,10 @@ record NodeYaml(
           hosts:
             - 127.0.0.1:%4$d
 
+        # This node's poolers take this port and the next.
+        tamada:
+          pooler: {port: %15$d}
+
         bootstrap:
           # Read once, by the node that creates the cluster, and kept in etcd from then on.
           dcs:
@@ -46,6 +53,9 @@ record NodeYaml(
             maximum_lag_on_failover: 1048576
             # A standby on another timeline than the cluster's does not take over either.
             check_timeline: true
+            # PgBouncer on every node; `tamada pooling on` turns it on later.
+            tamada:
+              pooling: {enabled: %14$b, default_pool_size: 8}
             postgresql:
               # A former primary that wrote more than the new one has is brought back in line.
               use_pg_rewind: true
@@ -107,6 +117,8 @@ record NodeYaml(
                         secrets.rewind(),
                         times.ttl(),
                         times.loopWait(),
-                        times.retryTimeout());
+                        times.retryTimeout(),
+                        pooling,
+                        poolerPort);
     }
 }

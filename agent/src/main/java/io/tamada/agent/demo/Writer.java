@@ -59,7 +59,7 @@ final class Writer implements AutoCloseable {
     Writer(int port, DemoSecrets secrets) {
         url =
                 DemoDatabase.url(port, DemoDatabase.APPLICATION)
-                        + "&socketTimeout="
+                        + "&prepareThreshold=0&socketTimeout="
                         + TIMEOUT_SECONDS;
         login = DemoDatabase.login(DemoDatabase.APPLICATION, secrets.application());
         thread = Thread.ofPlatform().name("writer").daemon(true).unstarted(this::run);

@@ -3,6 +3,7 @@ package io.tamada.agent.monitoring;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.events.EventKeeper;
+import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
@@ -29,13 +30,18 @@ public final class AgentMonitoring implements Monitoring {
     private final TimeSource clock;
     private final Supplier<List<LeaderTerm>> terms;
     private final EventKeeper events;
+    private final NodePoolers poolers;
     private final LiveMembers live;
     private final Trend trend = new Trend();
     private final Proxies proxies = new Proxies();
     private volatile @Nullable Meters meters;
 
     public AgentMonitoring(
-            Supplier<AgentSettings> settings, TimeSource clock, Supplier<List<LeaderTerm>> terms) {
+            Supplier<AgentSettings> settings,
+            TimeSource clock,
+            Supplier<List<LeaderTerm>> terms,
+            NodePoolers poolers) {
+        this.poolers = poolers;
         this.settings = settings;
         this.clock = clock;
         this.terms = terms;
@@ -59,7 +65,7 @@ public final class AgentMonitoring implements Monitoring {
             Thread.ofPlatform()
                     .name("meters")
                     .daemon()
-                    .start(() -> meters = new Meters(settings.get(), events, turn));
+                    .start(() -> meters = new Meters(settings.get(), events, poolers, turn));
         }
     }
 

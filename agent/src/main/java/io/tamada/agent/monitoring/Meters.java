@@ -6,9 +6,11 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tamada.agent.events.EventKeeper;
+import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.Operation;
@@ -24,9 +26,11 @@ final class Meters {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final EventKeeper events;
+    private final PoolerMeters poolers;
     private volatile Snapshot last;
 
-    Meters(AgentSettings settings, EventKeeper events, Snapshot first) {
+    Meters(AgentSettings settings, EventKeeper events, NodePoolers poolers, Snapshot first) {
+        this.poolers = new PoolerMeters(registry, poolers);
         this.events = events;
         this.last = first;
         registry.config().commonTags("scope", settings.scope(), "name", settings.name().value());
@@ -49,7 +53,8 @@ final class Meters {
                                 view(turn).members().stream()
                                         .filter(
                                                 member ->
-                                                        Overview.couldTakeOver(view(turn), member))
+                                                        MemberHealth.couldTakeOver(
+                                                                view(turn), member))
                                         .count());
         gauge(
                 "tamada.sync.members",
@@ -142,6 +147,7 @@ final class Meters {
                         .register(registry);
             }
         }
+        poolers.refresh();
         return registry.scrape();
     }
 }

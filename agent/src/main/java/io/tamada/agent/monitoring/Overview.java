@@ -24,13 +24,6 @@ import java.util.stream.Collectors;
 record Overview(
         Snapshot turn, ClusterView view, EventLog log, Map<String, WebQuestions.Outcome> live) {
 
-    static boolean couldTakeOver(ClusterView view, Member member) {
-        return !member.equals(view.leaderMember())
-                && member.whyNot() == null
-                && !member.tags().neverLeads()
-                && MemberHealth.trouble(view, member) == null;
-    }
-
     void addTo(ObjectNode cluster) {
         Map<String, ObjectNode> rows = new TreeMap<>();
         cluster.path("members")
@@ -76,7 +69,9 @@ record Overview(
             }
             case null -> {}
         }
-        row.put("candidate", trouble == null && member != null && couldTakeOver(view, member));
+        row.put(
+                "candidate",
+                trouble == null && member != null && MemberHealth.couldTakeOver(view, member));
         if (trouble != null) {
             row.put("trouble", trouble);
         }

@@ -116,7 +116,8 @@ final class NodeEnvironment {
                     case "strict" -> Synchronous.STRICT;
                     case "quorum" -> Synchronous.QUORUM;
                     default -> Synchronous.OFF;
-                });
+                },
+                variables.flag("POOLING_ENABLED", false));
     }
 
     /// What would do nothing is refused.

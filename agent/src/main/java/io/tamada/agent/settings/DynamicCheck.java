@@ -66,6 +66,15 @@ final class DynamicCheck {
                 // Of a pause that has begun.
                 "pause_reason",
                 "pause_until");
+        Section pooling = ours.section("pooling");
+        pooling.ignore(
+                "enabled",
+                "pool_mode",
+                "default_pool_size",
+                "max_client_conn",
+                "reserve_pool_size",
+                "pause_budget");
+        pooling.warnAboutTheRest();
         ours.warnAboutTheRest();
         ClusterConfig config = asStored(section);
         if (config != null) {

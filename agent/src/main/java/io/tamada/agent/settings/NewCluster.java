@@ -7,7 +7,7 @@ import java.util.Map;
 /// What a cluster begins with when `tamada setup`, `tamada node` or the demo creates it.
 ///
 /// @param ttl in seconds: a dead leader is replaced when its lease ends.
-public record NewCluster(int ttl, Synchronous synchronous) {
+public record NewCluster(int ttl, Synchronous synchronous, boolean pooling) {
 
     /// The shortest with room for a slow disk and an election in etcd;
     /// docs/benchmarks.md has the measurement.
@@ -46,6 +46,9 @@ public record NewCluster(int ttl, Synchronous synchronous) {
         dynamic.put("maximum_lag_on_failover", 1_048_576);
         dynamic.put("check_timeline", true);
         dynamic.put("failsafe_mode", true);
+        if (pooling) {
+            dynamic.put("tamada", Map.of("pooling", Map.of("enabled", true)));
+        }
         switch (synchronous) {
             case OFF -> {}
             case ON -> dynamic.put("synchronous_mode", true);

@@ -84,6 +84,7 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                     restart("watchdog", AgentSettings::watchdog),
                     restart("tamada.guard", s -> s.tamada().guard()),
                     restart("tamada.node", s -> s.tamada().node()),
+                    restart("tamada.pooler", s -> s.tamada().pooler()),
                     reload("tamada.webhooks", s -> s.tamada().webhooks()),
                     reload("log", AgentSettings::log));
 

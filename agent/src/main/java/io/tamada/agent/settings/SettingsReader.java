@@ -261,7 +261,8 @@ public final class SettingsReader {
                         guardMode(section),
                         NodeReader.read(section, nodesEtcd),
                         nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
-                        Webhook.read(section.section("webhooks")));
+                        Webhook.read(section.section("webhooks")),
+                        PoolerSettings.read(section.section("pooler")));
         section.warnAboutTheRest();
         return tamada;
     }

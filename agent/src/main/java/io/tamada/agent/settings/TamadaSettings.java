@@ -11,10 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// @param node null where this machine is no whole node.
 /// @param joins whether it is for another node to create the cluster.
 public record TamadaSettings(
-        FencingStatus.Mode guard, @Nullable Node node, boolean joins, List<Webhook> webhooks) {
+        FencingStatus.Mode guard,
+        @Nullable Node node,
+        boolean joins,
+        List<Webhook> webhooks,
+        PoolerSettings pooler) {
 
     TamadaSettings withWebhooks(List<Webhook> others) {
-        return new TamadaSettings(guard, node, joins, others);
+        return new TamadaSettings(guard, node, joins, others, pooler);
     }
 
     /// This machine is a whole node: it looks after its certificates, and after etcd where the file

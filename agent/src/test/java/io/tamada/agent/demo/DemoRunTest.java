@@ -89,7 +89,8 @@ final class DemoRunTest {
                         Duration.ofSeconds(5),
                         List.of("sh", script.toString()),
                         DemoSettings.AgentAccount.AS_STARTED,
-                        Binaries.postgres());
+                        Binaries.postgres(),
+                        false);
         var screen = new Screen.Plain(new PrintStream(written, true, StandardCharsets.UTF_8));
         return DemoRun.prepare(settings, screen, Keyboard.none());
     }

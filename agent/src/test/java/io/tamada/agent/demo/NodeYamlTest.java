@@ -64,7 +64,9 @@ final class NodeYamlTest {
                         2379,
                         Path.of("/tmp/tamada-demo-1/node1"),
                         Path.of("/usr/lib/postgresql/15/bin"),
-                        new DemoSecrets("secret1", "secret2", "secret3", "secret4"))
+                        new DemoSecrets("secret1", "secret2", "secret3", "secret4"),
+                        false,
+                        6442)
                 .render();
     }
 }

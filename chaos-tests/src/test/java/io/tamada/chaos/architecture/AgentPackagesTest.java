@@ -27,6 +27,7 @@ class AgentPackagesTest {
                     "agent.etcd",
                     "agent.run",
                     "agent.incident",
+                    "agent.pooler",
                     "agent.events",
                     "agent.monitoring",
                     "agent",

@@ -22,17 +22,25 @@ public final class Ports {
     public static synchronized int free() {
         for (int tries = 0; tries < MOST_TRIES; tries++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-            if (GIVEN.contains(port)) {
-                continue;
-            }
-            try (ServerSocket probe = new ServerSocket()) {
-                probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                GIVEN.add(port);
+            if (take(port)) {
                 return port;
-            } catch (IOException _) {
-                // Somebody has it; the next one then.
             }
         }
         throw new IllegalStateException("no free port after " + MOST_TRIES + " tries");
+    }
+
+    /// The first of two in a row.
+    public static synchronized int pair() {
+        int first = free();
+        return take(first + 1) ? first : pair();
+    }
+
+    private static boolean take(int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return GIVEN.add(port);
+        } catch (IOException somebodyHasIt) {
+            return false;
+        }
     }
 }

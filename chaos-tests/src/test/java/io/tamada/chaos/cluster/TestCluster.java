@@ -26,6 +26,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<Runnable> atEnd = new ArrayList<>();
     private final Thread atExit = new Thread(this::endProcesses, "cluster-end");
     private @Nullable TestProxy proxy;
+    private boolean pooling;
 
     private TestCluster(ClusterPlan plan, String scope, EtcdRoute route) {
         this.plan = plan;
@@ -63,6 +64,21 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
+    /// Gives each node ports for its poolers; before the start.
+    public TestCluster withPoolers() {
+        pooling = true;
+        nodes.forEach(
+                node ->
+                        node.editConfig(
+                                text ->
+                                        text
+                                                + "tamada: {pooler: {port: %d, program: %s}}\n"
+                                                        .formatted(
+                                                                node.poolerPort(),
+                                                                PooledClients.PGBOUNCER)));
+        return this;
+    }
+
     public void startEtcd() {
         etcd.startAll();
         etcd.awaitHealthy();
@@ -89,7 +105,7 @@ public final class TestCluster implements AutoCloseable {
     /// HAProxy in front of the nodes of this moment.
     public TestProxy proxy() {
         if (proxy == null) {
-            proxy = TestProxy.start(directory, nodes);
+            proxy = TestProxy.start(directory, nodes, pooling ? Ports.pair() : 0);
         }
         return proxy;
     }

@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ public final class TestNode {
     private final NodeGroup group;
     private final int postgresPort = Ports.free();
     private final int restPort = Ports.free();
+    private final int poolerPort = Ports.pair();
     private Path dataDirectory;
     private @Nullable Launched agent;
 
@@ -89,7 +92,8 @@ public final class TestNode {
 
     /// As a power failure would: the agent, the guard and every process of the instance at once.
     public void killHard() {
-        var processes = Processes.ofInstance(dataDirectory());
+        var processes = new ArrayList<>(Processes.ofInstance(dataDirectory()));
+        processes.addAll(poolers());
         agent().signal(Signals.KILL);
         Processes.killGuard(dataDirectory());
         processes.forEach(Signals.KILL::to);
@@ -157,6 +161,14 @@ public final class TestNode {
         }
         Processes.killGuard(dataDirectory());
         Processes.killInstance(dataDirectory());
+        Await.until(
+                "the end of the poolers",
+                Duration.ofSeconds(10),
+                () -> {
+                    poolers().forEach(Signals.KILL::to);
+                    return poolers().isEmpty();
+                },
+                () -> poolers().toString());
         group.close();
     }
 
@@ -170,6 +182,14 @@ public final class TestNode {
 
     public int postgresPort() {
         return postgresPort;
+    }
+
+    public int poolerPort() {
+        return poolerPort;
+    }
+
+    private List<Long> poolers() {
+        return Processes.withArgument(dataDirectory + ".tamada/pooler/");
     }
 
     public int restPort() {

@@ -17,20 +17,24 @@ public final class TestProxy {
 
     private final Launched process;
     private final int writePort;
+    private final int pooledPort;
     private final int statisticsPort;
 
-    private TestProxy(Launched process, int writePort, int statisticsPort) {
+    private TestProxy(Launched process, int writePort, int statisticsPort, int pooledPort) {
+        this.pooledPort = pooledPort;
         this.statisticsPort = statisticsPort;
         this.process = process;
         this.writePort = writePort;
     }
 
-    static TestProxy start(Path directory, List<TestNode> nodes) {
+    /// @param pooledPort zero for none.
+    static TestProxy start(Path directory, List<TestNode> nodes, int pooledPort) {
         int writePort = Ports.free();
         int statisticsPort = Ports.free();
         Path config = directory.resolve("haproxy.cfg");
         try {
-            Files.writeString(config, render(directory, nodes, writePort, statisticsPort));
+            Files.writeString(
+                    config, render(directory, nodes, writePort, statisticsPort, pooledPort));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -41,28 +45,41 @@ public final class TestProxy {
                         directory.resolve("haproxy.log"),
                         Map.of(),
                         List.of("/usr/sbin/haproxy", "-db", "-f", config.toString()));
-        return new TestProxy(process, writePort, statisticsPort);
+        return new TestProxy(process, writePort, statisticsPort, pooledPort);
     }
 
     private static String render(
-            Path directory, List<TestNode> nodes, int writePort, int statisticsPort) {
+            Path directory,
+            List<TestNode> nodes,
+            int writePort,
+            int statisticsPort,
+            int pooledPort) {
         List<ProxyMember> members = new ArrayList<>();
         for (TestNode node : nodes) {
             members.add(
                     new ProxyMember(
-                            node.name(), "127.0.0.1", node.postgresPort(), node.restPort()));
+                            node.name(),
+                            "127.0.0.1",
+                            node.postgresPort(),
+                            node.restPort(),
+                            node.poolerPort()));
         }
         ProxySettings settings =
                 ProxySettings.defaults()
                         .withListen(
                                 new ProxySettings.Listen(
                                         "127.0.0.1", writePort, Ports.free(), statisticsPort))
+                        .withPooledPort(pooledPort)
                         .withRuntimeSocket(directory.resolve("haproxy.sock"));
         return HaproxyConfig.render(settings, ProxySlots.of(members, members.size()));
     }
 
     public int writePort() {
         return writePort;
+    }
+
+    public int pooledPort() {
+        return pooledPort;
     }
 
     void kill() {

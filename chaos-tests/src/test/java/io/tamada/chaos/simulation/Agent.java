@@ -1,6 +1,7 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
@@ -133,6 +134,7 @@ final class Agent {
                                                 ClusterConfigCodec.decode(
                                                         Bytes.utf8(json), _ -> {})),
                                 orders,
+                                new SimPoolers(node, this::wake),
                                 time,
                                 journal()),
                         this::profile,
@@ -172,7 +174,7 @@ final class Agent {
             node.maintenance().seen(seesPause);
             deadman.lookSoon();
         }
-        return config;
+        return config.withPooling(PoolingSettings.OFF.withEnabled(node.index() % 2 == 1));
     }
 
     boolean seesPause() {

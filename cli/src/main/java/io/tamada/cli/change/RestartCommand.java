@@ -140,7 +140,10 @@ public final class RestartCommand extends MembersCommand {
 
     private static String said(Member member, MemberApi.Answer answer) {
         return switch (answer.status()) {
-            case 200 -> "Success: restart on member " + member.name();
+            case 200 ->
+                    "Success: restart on member "
+                            + member.name()
+                            + answer.text().replaceFirst(".*", "");
             case 202 -> "Success: restart scheduled on member " + member.name();
             case 409 -> "Failed: another restart is already scheduled on member " + member.name();
             default -> failed("restart", member, answer);

@@ -6,6 +6,7 @@ import io.tamada.agent.settings.SettingsResult;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.DistributionServers;
 import io.tamada.cli.common.MemberApi;
+import io.tamada.cli.common.MemberPooler;
 import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.query.DsnCommand;
@@ -73,6 +74,9 @@ public final class DoctorCommand extends StoreCommand {
         ClusterView view = view(settings, scope, diagnosis);
         if (view != null) {
             cluster(settings, scope, view, diagnosis);
+            if (view.config() != null && view.config().pooling().enabled()) {
+                poolers(MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
+            }
             view.members().forEach(member -> served(node, member));
             Member leader = view.leaderMember();
             HostPort server =
@@ -148,6 +152,18 @@ public final class DoctorCommand extends StoreCommand {
         checks.leader(view, said);
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
         said.forEach((name, answer) -> checks.member(view, name, answer));
+    }
+
+    private static void poolers(List<MemberPooler> poolers, Diagnosis diagnosis) {
+        for (MemberPooler pooler : poolers) {
+            if (pooler.trouble().isEmpty()) {
+                diagnosis.ok(pooler.name(), "takes clients");
+            } else {
+                diagnosis.fail(
+                        pooler.name(), pooler.trouble(), "its log is in DATA_DIR.tamada/pooler");
+            }
+        }
+        MemberPooler.warnings(poolers).forEach(warning -> diagnosis.warn("pooling", warning, ""));
     }
 
     /// Without etcd the members that this node knows can be asked all the same.

@@ -88,6 +88,15 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             description = "Port of the statistics page (default: ${DEFAULT-VALUE}).")
     private int statisticsPort;
 
+    @Option(
+            names = "--pooling",
+            paramLabel = "PORT",
+            arity = "0..1",
+            fallbackValue = "6432",
+            description =
+                    "Also balance over the members' poolers: read-write on this port (default: 6432), read-only on the next.")
+    private int pooledPort;
+
     /// The algorithms by HAProxy's own names, as a user of HAProxy would type them.
     enum Balance {
         roundrobin(ReadBalance.ROUND_ROBIN),
@@ -241,6 +250,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                                             bind, writePort, readPort, statisticsPort))
                             .withReads(balance.reads)
                             .withSlots(slots)
+                            .withPooledPort(pooledPort)
                             .withLookedUp(names.hosts())
                             .withRuntimeSocket(runtimeSocket)
                             .withCheck(new RestCheck(method, transport, credentials()));
@@ -285,7 +295,11 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             try {
                 members.add(
                         new ProxyMember(
-                                member.name(), member.host(), member.port(), member.restPort()));
+                                member.name(),
+                                member.host(),
+                                member.port(),
+                                member.restPort(),
+                                member.poolerPort()));
             } catch (IllegalArgumentException wrong) {
                 throw new IOException(message(wrong), wrong);
             }

@@ -15,6 +15,7 @@ import io.tamada.core.member.Member;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.rest.PoolerApi;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.StandIn;
 import io.tamada.tls.TlsFileException;
@@ -156,8 +157,11 @@ final class AgentSwap {
                                                         .toLowerCase(Locale.ROOT)
                                                         .replace('_', '-'))
                                 .isGood());
+        Set<PoolerApi.Access> poolers = EnumSet.allOf(PoolerApi.Access.class);
+        poolers.removeIf(access -> !api.get(self, access.path()).isGood());
         try {
-            StandIn standIn = new StandIn(SettingsMapping.rest(settings, Version.text()), healthy);
+            StandIn standIn =
+                    new StandIn(SettingsMapping.rest(settings, Version.text()), healthy, poolers);
             String url =
                     "%s://127.0.0.1:%d"
                             .formatted(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.etcd.EtcdProgram;
 import io.tamada.agent.etcd.NodeCertificates;
+import io.tamada.agent.pooler.PgBouncerRelease;
 import io.tamada.agent.run.Programs;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.ExitCodes;
@@ -61,6 +62,13 @@ final class MachineCheck {
             String _ = ShortCommand.run(List.of("openssl", "version"), "");
         } catch (IOException missing) {
             throw Questions.wrong("PATH", "no openssl", "the package openssl, for certificates");
+        }
+        try {
+            if (plan.pooling()) {
+                var _ = PgBouncerRelease.find(null);
+            }
+        } catch (IOException missing) {
+            throw new Failure(ExitCodes.BAD_CONFIGURATION, "--pooling: " + missing.getMessage());
         }
         try {
             if (plan.etcd().isEmpty()) {

@@ -72,7 +72,8 @@ final class NodeConfig {
             file.put(
                     "bootstrap",
                     GeneratedConfig.overlaid(
-                            new NewCluster(options.ttl, options.synchronous).bootstrap(),
+                            new NewCluster(options.ttl, options.synchronous, plan.pooling())
+                                    .bootstrap(),
                             Map.of(
                                     "dcs",
                                     Map.of(

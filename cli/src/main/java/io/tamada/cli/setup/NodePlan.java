@@ -28,6 +28,7 @@ record NodePlan(
         Secret secret,
         Secret superuserPassword,
         boolean takenOver,
+        boolean pooling,
         SetupOptions options)
         implements NodePlanBuilder.With {
 

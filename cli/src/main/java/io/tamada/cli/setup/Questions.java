@@ -86,6 +86,11 @@ record Questions(
                 secret,
                 superuserPassword(secret, isTold || takenOver),
                 takenOver,
+                options.pooling
+                        || (others.isEmpty()
+                                && dialogue != null
+                                && dialogue.confirm(
+                                        "Pool connections with PgBouncer, on ports 6432 and 6433?")),
                 options);
     }
 

@@ -105,4 +105,9 @@ final class SetupOptions {
             names = "--taken-over",
             description = "With --join: the first node has taken a server over.")
     boolean takenOver;
+
+    @Option(
+            names = "--pooling",
+            description = "A new cluster runs PgBouncer on every node, on ports 6432 and 6433.")
+    boolean pooling;
 }

@@ -55,7 +55,7 @@ public final class ClusterEvents {
                         });
     }
 
-    static String line(ClusterEvent event) {
+    public static String line(ClusterEvent event) {
         return plain("%s  %-16s  %s".formatted(event.time(), event.kind(), event.sentence()));
     }
 

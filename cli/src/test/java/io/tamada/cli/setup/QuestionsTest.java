@@ -88,7 +88,8 @@ class QuestionsTest {
                 plan(
                         "--port 5432",
                         Map.of(),
-                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\n");
+                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\ny\n");
+        assertThat(plan.pooling()).isTrue();
 
         AgentSettings settings = read(NodeConfig.of(plan, root, root));
         assertThat(settings.etcd3().hosts())

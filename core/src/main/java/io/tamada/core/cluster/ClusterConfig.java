@@ -44,6 +44,7 @@ public record ClusterConfig(
         @Nullable RemoteSource remote,
         Duration storageTimeout,
         Rejoin rejoin,
+        PoolingSettings pooling,
         PostgresPart postgres,
         String json)
         implements ClusterConfigBuilder.With {
@@ -147,6 +148,7 @@ public record ClusterConfig(
                     null,
                     Duration.ofSeconds(30),
                     Rejoin.DEFAULTS,
+                    PoolingSettings.OFF,
                     PostgresPart.DEFAULTS,
                     "{}");
 

@@ -38,4 +38,11 @@ public final class MemberHealth {
                         : member.replayedLocation();
         return reached == null ? 0 : Math.max(0, view.status().optime().bytesSince(reached));
     }
+
+    public static boolean couldTakeOver(ClusterView view, Member member) {
+        return !member.equals(view.leaderMember())
+                && member.whyNot() == null
+                && !member.tags().neverLeads()
+                && trouble(view, member) == null;
+    }
 }

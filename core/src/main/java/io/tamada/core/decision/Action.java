@@ -7,6 +7,7 @@ import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.failsafe.FailsafeCall;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.SortedMap;
@@ -68,6 +69,9 @@ public sealed interface Action {
     /// Asks the others to consent to our leading without a store; if all do, the deadline moves
     /// as by a proven renewal. Does not fail the plan.
     record AskFailsafe(FailsafeCall call, SortedMap<String, String> others) implements Action {}
+
+    /// Lets pooled clients wait for the stop that was planned at this instant.
+    record PausePoolers(Monotonic occasion) implements Action {}
 
     /// Something asked of the local instance.
     record Instance(PostgresCommand command) implements Action {}

@@ -9,6 +9,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.order.OrderBoard.Ticket;
+import io.tamada.core.order.PoolerPause;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pauseEndsIn how long until `pause_until`, likewise.
 /// @param ticket the latest order to this member; null when there was none.
 /// @param peers what the peers said; asked only when there is no leader and we might become it.
+/// @param poolers what came of the last pause of the poolers; null when there was none.
 @RecordBuilder
 public record Observation(
         Monotonic now,
@@ -46,7 +48,8 @@ public record Observation(
         @Nullable Duration pauseEndsIn,
         @Nullable Ticket ticket,
         List<PeerReport> peers,
-        Memory memory)
+        Memory memory,
+        @Nullable PoolerPause poolers)
         implements ObservationBuilder.With {
 
     public Observation {

@@ -141,7 +141,7 @@ public record OrderProgress(
         return at(next, from, now);
     }
 
-    private OrderProgress ended(Outcome how) {
+    OrderProgress ended(Outcome how) {
         return new OrderProgress(ticket, stage, life, wasPrimary, upstream, from, since, how);
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
 import io.tamada.core.order.Order;
+import io.tamada.core.order.OrderBoard;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.Operation;
@@ -175,6 +176,18 @@ final class OrderRules {
 
     private static Decision stop(
             Observation seen, OrderProgress order, RuleId rule, StopMode mode) {
+        boolean serves = rule == RuleId.RESTART_STOPS && seen.postgres().status() != null;
+        Decision pause = serves ? PoolerRules.pause(seen, order.ticket().at()) : null;
+        if (pause != null) {
+            return pause;
+        }
+        String refusal = PoolerRules.refusal(seen, order.ticket().at());
+        if (refusal != null && seen.postgres().isPrimary()) {
+            return new Decision(RuleId.RESTART_REFUSED, refusal, Plans.alive(seen), Plans.AT_ONCE)
+                    .remembering(
+                            new Remember.Order(
+                                    order.ended(new OrderBoard.Outcome.Failed(refusal))));
+        }
         Decision stop =
                 new Decision(
                         rule,

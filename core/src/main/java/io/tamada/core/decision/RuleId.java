@@ -143,6 +143,7 @@ public enum RuleId {
 
     // T11: somebody asks for another leader.
     SWITCHOVER_PREPARES("T1110", "another leader is asked for: writing a checkpoint first"),
+    POOLERS_PAUSE("T1115", "a stop is planned: pausing the poolers first"),
     SWITCHOVER_STOPS("T1120", "another leader is asked for: stopping the server"),
     SWITCHOVER_HANDS_OVER("T1130", "another leader is asked for: giving the lease away"),
     SWITCHOVER_CLEARED("T1140", "clearing a request for another leader"),
@@ -151,6 +152,7 @@ public enum RuleId {
 
     // V12: somebody asks for something to be done to this member's server.
     RESTART_PREPARES("V1210", "a restart is asked for: writing a checkpoint first"),
+    RESTART_REFUSED("V1215", "a restart is asked for, and would cut transactions off: refusing it"),
     RESTART_STOPS("V1220", "a restart is asked for: stopping the server"),
     RESTART_STARTS("V1230", "a restart is asked for in pause: starting the server"),
     REINITIALIZE_STOPS("V1240", "a new copy of the data is asked for: stopping the server"),

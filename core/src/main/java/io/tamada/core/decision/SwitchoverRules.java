@@ -111,6 +111,19 @@ final class SwitchoverRules {
                     Plans.alive(seen),
                     LOOK_AGAIN);
         }
+        return stop(seen, request, begun);
+    }
+
+    private static Decision stop(Observation seen, FailoverRequest request, Switchover begun) {
+        Decision pause = PoolerRules.pause(seen, begun.at());
+        if (pause != null) {
+            return pause;
+        }
+        String refusal = PoolerRules.refusal(seen, begun.at());
+        // A failover, which names no leader, is not held up by anybody's transaction.
+        if (refusal != null && request.leader() != null) {
+            return cleared(seen, request, refusal);
+        }
         return new Decision(
                         RuleId.SWITCHOVER_STOPS,
                         request.toString(),
@@ -184,6 +197,7 @@ final class SwitchoverRules {
         }
         Duration dueIn = seen.requestDueIn();
         if (dueIn != null
+                && begun(seen, request) == null
                 && dueIn.plus(Plans.loopWait(seen).multipliedBy(STALE_AFTER_HALVES).dividedBy(2))
                         .isNegative()) {
             return "its time has passed";

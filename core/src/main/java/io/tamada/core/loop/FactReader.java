@@ -148,7 +148,8 @@ final class FactReader {
                 pauseEndsIn(),
                 ports.orders().latest(),
                 peers,
-                memory);
+                memory,
+                ports.poolers().observe());
     }
 
     /// What the store has said, less what is not to be believed, and with what it has lost.

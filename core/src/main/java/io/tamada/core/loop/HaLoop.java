@@ -18,6 +18,7 @@ import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.PeerProbe;
+import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Operation;
@@ -42,6 +43,7 @@ public final class HaLoop {
             Fencing fencing,
             StoreLossPorts knowledge,
             OrderBoard orders,
+            Poolers poolers,
             TimeSource time,
             LoopJournal journal) {}
 
@@ -86,6 +88,7 @@ public final class HaLoop {
                 new PlanRunner(
                         ports.store(),
                         ports.postgres(),
+                        ports.poolers(),
                         ports.time(),
                         deadline,
                         fence,

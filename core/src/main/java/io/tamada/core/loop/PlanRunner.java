@@ -13,6 +13,7 @@ import io.tamada.core.port.ClusterStore.AcquireOutcome;
 import io.tamada.core.port.ClusterStore.ReadOutcome;
 import io.tamada.core.port.ClusterStore.RenewOutcome;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.PostgresCommand;
@@ -37,6 +38,7 @@ final class PlanRunner {
 
     private final ClusterStore store;
     private final PostgresControl postgres;
+    private final Poolers poolers;
     private final TimeSource time;
     private final WriteDeadline deadline;
     private final Fence fence;
@@ -57,6 +59,7 @@ final class PlanRunner {
     PlanRunner(
             ClusterStore store,
             PostgresControl postgres,
+            Poolers poolers,
             TimeSource time,
             WriteDeadline deadline,
             Fence fence,
@@ -64,6 +67,7 @@ final class PlanRunner {
             Supplier<String> firstConfigJson) {
         this.store = store;
         this.postgres = postgres;
+        this.poolers = poolers;
         this.time = time;
         this.deadline = deadline;
         this.fence = fence;
@@ -247,6 +251,10 @@ final class PlanRunner {
                 yield null;
             }
             case Action.Instance(PostgresCommand command) -> instance(command);
+            case Action.PausePoolers(Monotonic occasion) -> {
+                poolers.pause(occasion);
+                yield null;
+            }
             case Action.Exit wanted -> {
                 exit = wanted;
                 yield null;

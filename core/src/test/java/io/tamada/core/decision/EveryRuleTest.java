@@ -399,6 +399,8 @@ class EveryRuleTest {
                     Scene.leading().config(config().pause()).runMode(RunMode.SHUT_DOWN);
 
             case SWITCHOVER_PREPARES -> SwitchoverRulesTest.asked(null);
+            case POOLERS_PAUSE -> PoolerRulesTest.switchover().pooling(null);
+            case RESTART_REFUSED -> PoolerRulesTest.restart().pooling(PoolerRulesTest.REFUSED);
             case SWITCHOVER_STOPS -> SwitchoverRulesTest.asked(SwitchoverRulesTest.begun(4000));
             case SWITCHOVER_HANDS_OVER -> SwitchoverRulesTest.stopped();
             case SWITCHOVER_CLEARED -> SwitchoverRulesTest.asked(null).peers();

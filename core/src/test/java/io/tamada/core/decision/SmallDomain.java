@@ -327,7 +327,8 @@ final class SmallDomain {
                             null,
                             null,
                             List.of(),
-                            memory));
+                            memory,
+                            null));
         }
     }
 
@@ -363,7 +364,8 @@ final class SmallDomain {
                 null,
                 null,
                 List.of(),
-                memory);
+                memory,
+                null);
     }
 
     private static final io.tamada.core.member.MemberProfile PROFILE = profile(MemberTags.NONE);

@@ -54,6 +54,7 @@ import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.PeerProbe;
+import io.tamada.core.port.Poolers;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
@@ -116,6 +117,7 @@ class HaLoopTest {
                             fencing,
                             knowledge.ports(),
                             orders,
+                            Poolers.NONE,
                             new TimeSource() {
                                 @Override
                                 public Monotonic now() {

@@ -25,6 +25,7 @@ import io.tamada.core.port.ClusterStore.AcquireOutcome;
 import io.tamada.core.port.ClusterStore.RenewOutcome;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.Fencing;
+import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl.Begun;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlState;
@@ -67,7 +68,8 @@ class PlanRunnerTest {
     private final FakeOutage knowledge = new FakeOutage();
     private final Failsafe failsafe = new Failsafe(knowledge.ports(), time, deadline);
     private final PlanRunner runner =
-            new PlanRunner(store, postgres, time, deadline, fence, failsafe, () -> "{}");
+            new PlanRunner(
+                    store, postgres, Poolers.NONE, time, deadline, fence, failsafe, () -> "{}");
 
     private static LeaseTiming timing(int ttl, int loopWait) {
         return new LeaseTiming(

@@ -25,6 +25,7 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.order.OrderBoard;
 import io.tamada.core.port.ClusterStore.ReadOutcome;
 import io.tamada.core.port.LoopJournal;
+import io.tamada.core.port.Poolers;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
@@ -59,6 +60,7 @@ class RememberedConfigTest {
                         new FakeFencing(),
                         knowledge.ports(),
                         new OrderBoard(),
+                        Poolers.NONE,
                         () -> now,
                         silent()),
                 () -> profile(MemberTags.NONE),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.PauseNote;
+import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.dcs.kv.Bytes;
@@ -70,9 +71,21 @@ public final class ClusterConfigCodec {
                                 ours.bytes("rebuild_lag", absent.rejoin().rebuildLagBytes()),
                                 ours.positiveSeconds(
                                         "rejoin_patience", absent.rejoin().patience())))
+                .pooling(pooling(ours.section("pooling")))
                 .postgres(postgres(json.get("postgresql"), warnings))
                 .json(value.text())
                 .build();
+    }
+
+    private static PoolingSettings pooling(Settings settings) {
+        PoolingSettings absent = PoolingSettings.OFF;
+        return new PoolingSettings(
+                settings.truth("enabled", absent.enabled()),
+                settings.choice("pool_mode", absent.mode()),
+                settings.positiveCount("default_pool_size", absent.poolSize()),
+                settings.positiveCount("max_client_conn", absent.maxClients()),
+                settings.count("reserve_pool_size", absent.reserve()),
+                settings.seconds("pause_budget", absent.pauseBudget()));
     }
 
     /// What Patroni does not know stands in an object of its own.

@@ -7,6 +7,8 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -107,14 +109,53 @@ final class Settings {
         return Math.max(-1, bytes);
     }
 
+    /// The object under this key; an empty one where there is none.
+    Settings section(String key) {
+        JsonNode node = json.path(key);
+        if (json.hasNonNull(key) && !node.isObject()) {
+            say(key, node, "an object", "{}");
+        }
+        return new Settings(
+                node instanceof ObjectNode object ? object : Json.object(),
+                document,
+                path + key + ".",
+                warnings);
+    }
+
+    /// One of the constants, in capitals or not.
+    <E extends Enum<E>> E choice(String key, E absent) {
+        List<E> all = List.of(absent.getDeclaringClass().getEnumConstants());
+        for (E one : all) {
+            if (one.name().equalsIgnoreCase(json.path(key).asText().strip())) {
+                return one;
+            }
+        }
+        if (json.hasNonNull(key)) {
+            say(
+                    key,
+                    json.path(key),
+                    ("one of " + all).toLowerCase(Locale.ROOT),
+                    absent.name().toLowerCase(Locale.ROOT));
+        }
+        return absent;
+    }
+
     int count(String key, int absent) {
+        return count(key, absent, 0, "a whole number");
+    }
+
+    int positiveCount(String key, int absent) {
+        return count(key, absent, 1, "a whole number above zero");
+    }
+
+    private int count(String key, int absent, int least, String expected) {
         JsonNode node = json.get(key);
         if (node == null || node.isNull()) {
             return absent;
         }
         Long count = Json.whole(node);
-        if (count == null || count < 0 || count > Integer.MAX_VALUE) {
-            say(key, node, "a whole number", String.valueOf(absent));
+        if (count == null || count < least || count > Integer.MAX_VALUE) {
+            say(key, node, expected, String.valueOf(absent));
             return absent;
         }
         return count.intValue();

@@ -107,6 +107,13 @@ public final class RoleProvision {
         }
     }
 
+    /// Makes a role of the agent's own, or sets its password anew.
+    public static void provide(Connection connection, Role role, String attributes)
+            throws SQLException {
+        execute(connection, String.join(";", QUIET));
+        createRole(connection, role, attributes, Existing.ALTERED);
+    }
+
     private void endBootstrap() throws IOException, InterruptedException {
         instance.state().bootstrapDone();
         Postmaster postmaster = instance.monitor().postmaster();

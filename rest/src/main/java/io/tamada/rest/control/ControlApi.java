@@ -10,6 +10,7 @@ import io.tamada.core.order.OrderBoard;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.TimeSource;
+import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.control.Admission.Verdict;
 import io.tamada.rest.control.Admission.Visitor;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,7 @@ public final class ControlApi {
             Runnable reload,
             RestartSchedule restarts,
             PageRequests page,
+            PoolerApi poolers,
             Consumer<Author> onCommand) {}
 
     /// A command as it came.
@@ -92,7 +95,9 @@ public final class ControlApi {
         Waiting waits = new Waiting(ports.time());
         this.admission = new Admission(ports.settings(), () -> memberUrls(ports.snapshots()));
         this.leaders =
-                new LeaderRequests(new LeaderRequests.Ports(ports.store(), ports.peers(), waits));
+                new LeaderRequests(
+                        new LeaderRequests.Ports(
+                                ports.store(), ports.peers(), ports.poolers(), waits));
         this.configs = new ConfigRequests(ports.store(), ports.check(), ports.snapshots(), waits);
         this.servers =
                 new ServerRequests(
@@ -101,7 +106,8 @@ public final class ControlApi {
                         ports.time(),
                         waits,
                         ports.wake(),
-                        ports.restarts());
+                        ports.restarts(),
+                        ports.poolers());
     }
 
     private static Collection<String> memberUrls(SnapshotBoard snapshots) {
@@ -147,13 +153,23 @@ public final class ControlApi {
     }
 
     private Reply run(Request request, Caller caller) {
-        if (!request.path().startsWith(PAGE) && !request.path().equals("/config")) {
+        if (!request.path().startsWith(PAGE)
+                && !Set.of("/config", "/pooler").contains(request.path())) {
             ports.onCommand().accept(request.author());
         }
         return switch (request.method() + " " + request.path()) {
             case "POST /ui/login" -> Reply.json(200, "{}");
             case "POST /ui/inspect" -> Reply.json(200, ports.page().inspection().get());
             case "POST /ui/forward" -> withBody(request, b -> ports.page().forward(request, b));
+            case "POST /pooler" ->
+                    withBody(
+                            request,
+                            b ->
+                                    ports.poolers().step(b) instanceof ObjectNode done
+                                            ? Reply.json(200, done.toString())
+                                            : Reply.sentence(
+                                                    400,
+                                                    "step: expected pause, resume, await or story"));
             case "POST /switchover" ->
                     withBody(
                             request, b -> leaders.post(LeaderRequests.Action.SWITCHOVER, b, now()));

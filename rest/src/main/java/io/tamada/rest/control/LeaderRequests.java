@@ -16,6 +16,7 @@ import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SwitchoverCheck;
+import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -46,7 +47,7 @@ final class LeaderRequests {
     private static final Duration RESULT_WITHIN = Duration.ofSeconds(20);
 
     /// @param waits stands still for a moment between two looks at the store.
-    record Ports(ControlStore store, PeerProbe peers, Waiting waits) {}
+    record Ports(ControlStore store, PeerProbe peers, PoolerApi poolers, Waiting waits) {}
 
     enum Action {
         SWITCHOVER,
@@ -236,6 +237,7 @@ final class LeaderRequests {
     }
 
     private Reply write(Wanted wanted, ClusterView view, ClusterConfig config) {
+        long sentNanos = System.nanoTime();
         WriteOutcome outcome =
                 ports.store()
                         .request(
@@ -250,7 +252,13 @@ final class LeaderRequests {
             return Reply.sentence(202, wanted.action().title() + " scheduled");
         }
         LeaderKey before = view.leader();
-        return result(wanted, before == null ? null : before.name().value(), config);
+        Reply reply = result(wanted, before == null ? null : before.name().value(), config);
+        Member stopped = view.leaderMember();
+        return stopped == null
+                ? reply
+                : reply.followedBy(
+                        ports.poolers()
+                                .story(stopped, Duration.ofNanos(System.nanoTime() - sentNanos)));
     }
 
     /// Looks at the store until another member leads or the request is gone.

@@ -38,4 +38,8 @@ public record Reply(int status, Form form, String text, SequencedMap<String, Str
     public byte[] body() {
         return text.getBytes(StandardCharsets.UTF_8);
     }
+
+    Reply followedBy(String more) {
+        return new Reply(status, form, text + more, headers);
+    }
 }

@@ -13,6 +13,7 @@ import io.tamada.core.order.OrderBoard.Ticket;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Durations;
+import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -41,6 +42,7 @@ final class ServerRequests {
     private final Waiting waits;
     private final Runnable wake;
     private final RestartSchedule planned;
+    private final PoolerApi poolers;
 
     ServerRequests(
             SnapshotBoard snapshots,
@@ -48,7 +50,9 @@ final class ServerRequests {
             TimeSource time,
             Waiting waits,
             Runnable wake,
-            RestartSchedule planned) {
+            RestartSchedule planned,
+            PoolerApi poolers) {
+        this.poolers = poolers;
         this.planned = planned;
         this.snapshots = snapshots;
         this.orders = orders;
@@ -88,13 +92,17 @@ final class ServerRequests {
             return Reply.sentence(503, underWay());
         }
         wake.run();
-        return switch (await(ticket, RESTART_WITHIN)) {
-            case Outcome.Done() -> Reply.sentence(200, "restarted successfully");
-            case Outcome.Failed(String reason) -> {
-                LOG.warn("the restart has failed: {}", reason);
-                yield Reply.sentence(503, "restart failed");
-            }
-        };
+        Reply reply =
+                switch (await(ticket, RESTART_WITHIN)) {
+                    case Outcome.Done() -> Reply.sentence(200, "restarted successfully");
+                    case Outcome.Failed(String reason) -> {
+                        LOG.warn("the restart has failed: {}", reason);
+                        yield Reply.sentence(503, "restart failed");
+                    }
+                };
+        return now.self() == null
+                ? reply
+                : reply.followedBy(poolers.story(now.self(), ticket.at().until(time.now())));
     }
 
     private Reply plan(String when, ObjectNode body, Snapshot now) {

@@ -71,6 +71,10 @@ public final class ClusterDocument {
                 json.writeNumberField("port", address.port());
             }
         }
+        HostPort pooler = member.proxyUrl() == null ? null : HostPort.ofUrl(member.proxyUrl(), 0);
+        if (pooler != null && snapshot.config().pooling().enabled()) {
+            json.writeNumberField("pooler_port", pooler.port());
+        }
         if (member.timeline() != null) {
             json.writeNumberField("timeline", member.timeline().id());
         }

@@ -81,6 +81,7 @@ final class CommandController {
                 "/restart",
                 "/reload",
                 "/reinitialize",
+                "/pooler",
                 "/ui/login",
                 "/ui/forward",
                 "/ui/inspect"

@@ -13,6 +13,7 @@ import io.tamada.core.postgres.ProbeBoard.Reading;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
+import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.document.ClusterDocument;
 import io.tamada.rest.document.DocumentHeader;
@@ -106,6 +107,12 @@ public final class ReadApi {
                                 check, HealthParameters.of(target.query()), moment.health());
                 yield Answer.json(
                         verdict.httpStatus(), bodies.of(status(moment.health()), verdict));
+            }
+            case Route.Pooler(var access) -> {
+                PoolerApi.Health health = agent.poolers().health(access);
+                yield Answer.json(
+                        health.takesClients() ? 200 : 503,
+                        health.json().getBytes(StandardCharsets.UTF_8));
             }
             case Route.Document(var kind) -> document(kind, target);
             case Route.Greeting() -> greeting(target);

@@ -138,7 +138,7 @@ final class RequestGate extends ChannelDuplexHandler {
                     target == null
                             ? Answer.error(400, "the path or a parameter has a broken escape")
                             : Answer.error(404, "there is nothing at " + target.path()));
-        } else if (!(route.read() instanceof Route.Health) && lacksTls(context)) {
+        } else if (!route.isHealthCheck(method.name()) && lacksTls(context)) {
             respond(context, request, Answer.error(400, "all but health checks needs https here"));
         } else if (isRead(method)) {
             if (route.read() instanceof Route.Stream && method.equals(HttpMethod.GET)) {

@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import io.tamada.rest.PoolerApi;
 import io.tamada.rest.health.HealthCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,9 @@ public record Route(@Nullable Read read, List<String> commands) {
     public sealed interface Read {}
 
     public record Health(HealthCheck check) implements Read {}
+
+    /// The health check of a pooler.
+    public record Pooler(PoolerApi.Access access) implements Read {}
 
     public record Document(Kind kind) implements Read {}
 
@@ -63,6 +67,9 @@ public record Route(@Nullable Read read, List<String> commands) {
             case "/health" -> health(HealthCheck.HEALTH);
             case "/liveness" -> health(HealthCheck.LIVENESS);
             case "/readiness" -> health(HealthCheck.READINESS);
+            case "/pooler" -> new Route(new Pooler(PoolerApi.Access.READ_WRITE), List.of("POST"));
+            case "/pooler/read-only" ->
+                    new Route(new Pooler(PoolerApi.Access.READ_ONLY), List.of());
             case "/patroni" -> document(Kind.STATUS);
             case "/cluster" -> document(Kind.CLUSTER);
             case "/history" -> document(Kind.HISTORY);
@@ -94,6 +101,10 @@ public record Route(@Nullable Read read, List<String> commands) {
 
     private static Route document(Kind kind, String... commands) {
         return new Route(new Document(kind), List.of(commands));
+    }
+
+    boolean isHealthCheck(String method) {
+        return (read instanceof Health || read instanceof Pooler) && !commands.contains(method);
     }
 
     /// The value of the header `Allow`.

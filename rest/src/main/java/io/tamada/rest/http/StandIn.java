@@ -13,11 +13,13 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.health.HealthParameters;
@@ -41,14 +43,17 @@ public final class StandIn implements AutoCloseable {
 
     private final RestSettings settings;
     private final Set<HealthCheck> healthy;
+    private final Set<PoolerApi.Access> poolers;
     private final EventLoopGroup thread;
     private final ServerBootstrap server;
     private final Map<String, Channel> listeners = new HashMap<>();
 
     /// @param healthy the checks to which the agent has said 200.
-    public StandIn(RestSettings settings, Set<HealthCheck> healthy) throws TlsFileException {
+    public StandIn(RestSettings settings, Set<HealthCheck> healthy, Set<PoolerApi.Access> poolers)
+            throws TlsFileException {
         ReloadingTls tls = settings.tls() == null ? null : new ReloadingTls(settings.tls());
         this.settings = settings;
+        this.poolers = Set.copyOf(poolers);
         this.healthy = Set.copyOf(healthy);
         this.thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         this.server =
@@ -100,6 +105,9 @@ public final class StandIn implements AutoCloseable {
     private boolean isHealthy(String uri) {
         Target target = Target.parse(uri);
         Route route = target == null ? null : Route.of(target.path());
+        if (route != null && route.read() instanceof Route.Pooler(var access)) {
+            return poolers.contains(access);
+        }
         if (target == null || route == null || !(route.read() instanceof Route.Health(var check))) {
             return false;
         }
@@ -116,7 +124,7 @@ public final class StandIn implements AutoCloseable {
             var response =
                     new DefaultFullHttpResponse(
                             HttpVersion.HTTP_1_1,
-                            isHealthy(request.uri())
+                            !request.method().equals(HttpMethod.POST) && isHealthy(request.uri())
                                     ? HttpResponseStatus.OK
                                     : HttpResponseStatus.SERVICE_UNAVAILABLE);
             HttpUtil.setContentLength(response, 0);

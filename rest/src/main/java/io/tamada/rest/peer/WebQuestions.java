@@ -1,5 +1,6 @@
 package io.tamada.rest.peer;
 
+import io.tamada.core.member.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,22 @@ public final class WebQuestions {
                         timeout,
                         READING)
                 .getFirst();
+    }
+
+    /// Sends one command to all these members; one outcome for each, in their order.
+    public List<Outcome> post(
+            List<Member> members,
+            String path,
+            @Nullable String authorization,
+            String body,
+            Duration timeout) {
+        return round.ask(
+                members.stream()
+                        .map(member -> new PeerRound.Target(member.name().value(), member.apiUrl()))
+                        .toList(),
+                new PeerRequest.Question("POST", path, authorization, body),
+                timeout,
+                READING);
     }
 
     /// @param urls with path and query; one outcome for each, in their order.

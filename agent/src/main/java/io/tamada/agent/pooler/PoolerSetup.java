@@ -1,0 +1,103 @@
+package io.tamada.agent.pooler;
+
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.Secret;
+import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.postgres.os.FileFailure;
+import io.tamada.postgres.pooler.PooledServer;
+import io.tamada.postgres.pooler.PoolerRole;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out what the poolers are to be configured with, and on the leader provides their role. It
+/// asks the local server, so it has a thread of its own: poolers go on while that one hangs or is
+// down.
+final class PoolerSetup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
+    static final Duration AGAIN_AFTER = Duration.ofSeconds(10);
+
+    private final Supplier<AgentSettings> settings;
+    private final PooledServer server;
+    private final PoolerRole role;
+    private @Nullable PgBouncerRelease release;
+    private volatile @Nullable PoolerConfig config;
+    private volatile String trouble = "the local server has not told its rules for clients yet";
+
+    PoolerSetup(Supplier<AgentSettings> settings, PooledServer server) {
+        this.settings = settings;
+        this.server = server;
+        this.role = new PoolerRole(server);
+    }
+
+    /// Null until it has succeeded once; [#trouble] says why.
+    @Nullable PoolerConfig config() {
+        return config;
+    }
+
+    String trouble() {
+        return trouble;
+    }
+
+    void refresh(Snapshot turn) {
+        if (!turn.config().pooling().enabled()) {
+            release = null;
+            config = null;
+            return;
+        }
+        try {
+            if (release == null) {
+                release = PgBouncerRelease.find(settings.get().tamada().pooler().program());
+            }
+            PooledServer.Access access = turn.postgres().status() == null ? null : server.access();
+            if (access != null) {
+                config =
+                        new PoolerConfig(
+                                release,
+                                turn.config().pooling(),
+                                settings.get().postgresql().listen().hosts(),
+                                login(),
+                                access,
+                                access.tls().isEmpty()
+                                        ? ""
+                                        : Files.getLastModifiedTime(access.tls().getFirst())
+                                                .toString());
+                if (turn.postgres().isPrimary() && turn.lease() instanceof LeaderLease.Held) {
+                    role.provide(login(), !release.hasAuthDatabase());
+                }
+            }
+        } catch (IOException failure) {
+            String before = trouble;
+            trouble = FileFailure.text(failure);
+            if (!trouble.equals(before)) {
+                LOG.info("pooling: {}", trouble);
+            }
+        }
+    }
+
+    /// Every node arrives at the same password, and whoever knows that of replication can read all
+    /// the others anyway. The pooler checks the server's certificate as replication does.
+    private PostgresSettings.Role login() throws IOException {
+        PostgresSettings.Role replication = server.settings().roles().replication();
+        if (replication.password() == null || replication.password().isEmpty()) {
+            throw new IOException(
+                    "postgresql.authentication.replication needs a password, from which that of the pooler is derived");
+        }
+        SortedMap<String, String> tls = new TreeMap<>(replication.options());
+        tls.keySet().retainAll(Set.of("sslmode", "sslrootcert"));
+        return new PostgresSettings.Role(
+                PoolerRole.NAME,
+                new Secret(replication.password()).derived("pooler").reveal(),
+                tls);
+    }
+}

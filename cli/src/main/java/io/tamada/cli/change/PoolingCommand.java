@@ -1,0 +1,199 @@
+package io.tamada.cli.change;
+
+import io.tamada.agent.pooler.PoolStatus;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.Format;
+import io.tamada.cli.common.MemberApi;
+import io.tamada.cli.common.MemberPooler;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.Watch;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.PoolingSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Turns the poolers on or off, changes their sizes, and shows them.
+@Command(
+        name = "pooling",
+        description =
+                "Show the PgBouncers of all members, turn them on or off, or change their sizes.",
+        footer = {"", "Example: tamada pooling on --max-clients 500 -c CONFIG.yml"})
+public final class PoolingCommand extends ControlCommand {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final double LOOK_AGAIN_SECONDS = 0.3;
+
+    enum Wanted {
+        ON,
+        OFF
+    }
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "on|off",
+            description = "Without it pooling stays as it is.")
+    private @Nullable Wanted wanted;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "transaction (at first), session or statement.")
+    private PoolingSettings.@Nullable Mode mode;
+
+    @Option(
+            names = "--pool-size",
+            paramLabel = "N",
+            description =
+                    "Server connections of one pooler for each user and database; 20 at first.")
+    private @Nullable Integer poolSize;
+
+    @Option(
+            names = "--max-clients",
+            paramLabel = "N",
+            description = "Clients of one pooler; 100 at first.")
+    private @Nullable Integer maxClients;
+
+    @Option(
+            names = "--reserve",
+            paramLabel = "N",
+            description =
+                    "Further server connections for clients that have waited a second; 5 at first.")
+    private @Nullable Integer reserve;
+
+    @Override
+    public void run(StoreOptions store) throws StoreOptions.Failure {
+        Map<String, Object> changes = changes();
+        Place place = place(store, null);
+        long clients =
+                wanted == Wanted.OFF
+                        ? ask(place).stream().mapToLong(MemberPooler::clients).sum()
+                        : 0;
+        if (clients > 0) {
+            confirm(
+                    "%d clients use the poolers, and will be cut off. Go on?".formatted(clients),
+                    "Pooling stays on");
+        }
+        if (!changes.isEmpty()) {
+            MemberApi.Answer answer =
+                    askAny(
+                            place,
+                            place.everybody(),
+                            "PATCH",
+                            "/config",
+                            json(Map.of("tamada", Map.of("pooling", changes))));
+            if (!answer.isGood()) {
+                throw new StoreOptions.Failure(
+                        1, "the configuration was not changed: " + answer.text());
+            }
+        }
+        PoolingSettings now =
+                Objects.requireNonNullElse(place.look().config(), ClusterConfig.DEFAULTS).pooling();
+        PoolStatus.State due = now.enabled() ? PoolStatus.State.SERVING : PoolStatus.State.OFF;
+        long endNanos = System.nanoTime() + (changes.isEmpty() ? 0 : PATIENCE.toNanos());
+        List<MemberPooler> poolers = ask(place);
+        while (System.nanoTime() - endNanos < 0 && Watch.slept(LOOK_AGAIN_SECONDS)) {
+            poolers = ask(place);
+            if (poolers.stream().allMatch(pooler -> pooler.status() == null || pooler.isIn(due))) {
+                break;
+            }
+        }
+        show(now, poolers);
+    }
+
+    private Map<String, Object> changes() throws StoreOptions.Failure {
+        Map<String, Object> changes = new TreeMap<>();
+        if (wanted != null) {
+            changes.put("enabled", wanted == Wanted.ON);
+        }
+        if (mode != null) {
+            changes.put("pool_mode", mode.word());
+        }
+        if (poolSize != null) {
+            changes.put("default_pool_size", atLeast(1, "--pool-size", poolSize));
+        }
+        if (maxClients != null) {
+            changes.put("max_client_conn", atLeast(1, "--max-clients", maxClients));
+        }
+        if (reserve != null) {
+            changes.put("reserve_pool_size", atLeast(0, "--reserve", reserve));
+        }
+        return changes;
+    }
+
+    private static int atLeast(int least, String option, int value) throws StoreOptions.Failure {
+        if (value < least) {
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "%s: found %d, expected %d or more".formatted(option, value, least));
+        }
+        return value;
+    }
+
+    private static List<MemberPooler> ask(Place place) {
+        return MemberPooler.ask(place.api(), place.view().members());
+    }
+
+    private void show(PoolingSettings settings, List<MemberPooler> poolers)
+            throws StoreOptions.Failure {
+        if (!settings.enabled()) {
+            print("Pooling is off.\n");
+            return;
+        }
+        print(
+                "Pooling is on, in %s mode: each pooler takes %d clients, and has %d + %d connections for each user and database.\n"
+                        .formatted(
+                                settings.mode().word(),
+                                settings.maxClients(),
+                                settings.poolSize(),
+                                settings.reserve()));
+        List<List<Object>> rows = new ArrayList<>();
+        StringJoiner troubles = new StringJoiner("\n");
+        for (MemberPooler pooler : poolers) {
+            if (pooler.status() instanceof PoolStatus status) {
+                rows.add(
+                        List.of(
+                                pooler.member().name().value(),
+                                pooler.access().word(),
+                                status.port(),
+                                status.state().name().toLowerCase(Locale.ROOT),
+                                status.target(),
+                                pooler.clients(),
+                                status.sum(PoolStatus.WAITING),
+                                status.version()));
+            }
+            if (!pooler.trouble().isEmpty()) {
+                troubles.add(pooler.name() + ": " + pooler.trouble());
+            }
+        }
+        print(
+                Format.PRETTY.write(
+                        "",
+                        List.of(
+                                "Member",
+                                "Pooler",
+                                "Port",
+                                "State",
+                                "Points at",
+                                "Clients",
+                                "Waiting",
+                                "PgBouncer"),
+                        Set.of("Port", "Clients", "Waiting"),
+                        rows,
+                        false));
+        MemberPooler.warnings(poolers).forEach(this::warn);
+        if (troubles.length() > 0) {
+            throw StoreOptions.Failure.bare(1, troubles.toString());
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.tamada.core.cluster;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.Locale;
+
+/// `tamada.pooling` of the dynamic configuration. The sizes are those of one PgBouncer.
+///
+/// @param pauseBudget how long transactions may take to end before a planned stop; zero for no
+// pause.
+@RecordBuilder
+public record PoolingSettings(
+        boolean enabled, Mode mode, int poolSize, int maxClients, int reserve, Duration pauseBudget)
+        implements PoolingSettingsBuilder.With {
+
+    public static final PoolingSettings OFF =
+            new PoolingSettings(false, Mode.TRANSACTION, 20, 100, 5, Duration.ofSeconds(2));
+
+    /// For how long a client has a server connection.
+    public enum Mode {
+        SESSION,
+        TRANSACTION,
+        STATEMENT;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// A pause would never drain sessions.
+    public boolean pauses() {
+        return enabled && mode != Mode.SESSION && pauseBudget.isPositive();
+    }
+}

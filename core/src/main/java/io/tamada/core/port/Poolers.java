@@ -1,0 +1,28 @@
+package io.tamada.core.port;
+
+import io.tamada.core.order.PoolerPause;
+import io.tamada.core.time.Monotonic;
+import org.jspecify.annotations.Nullable;
+
+/// The poolers of all members, as far as they send clients to this member's server. A pause ends by
+/// itself. Nothing here blocks, and the rule of the single writer depends on none of it.
+public interface Poolers {
+
+    /// Where there are none.
+    Poolers NONE =
+            new Poolers() {
+                @Override
+                public void pause(Monotonic occasion) {}
+
+                @Override
+                public @Nullable PoolerPause observe() {
+                    return null;
+                }
+            };
+
+    /// Begins to pause them, once for each occasion.
+    void pause(Monotonic occasion);
+
+    /// What came of the last attempt that has ended; null before the first.
+    @Nullable PoolerPause observe();
+}

@@ -1,0 +1,101 @@
+package io.tamada.postgres.drill;
+
+import io.tamada.core.postgres.Upstream;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Writes one row after the other, and connects anew when it has to.
+public final class DrillWriter {
+
+    private static final Duration BETWEEN_WRITES = Duration.ofMillis(10);
+
+    /// @param interruption the longest time between two acknowledged writes.
+    /// @param lost rows that were acknowledged and are gone.
+    public record Outcome(Duration interruption, int acknowledged, int failed, int lost) {}
+
+    private final DrillTable table;
+    private final List<Upstream> places;
+    private final List<String> acknowledged = new ArrayList<>();
+    private volatile boolean ended;
+    private volatile String trouble = "no answer";
+    private long lastNanos;
+    private long longestNanos;
+    private int failed;
+
+    /// @param places servers or poolers, of which it takes the first that leads to a primary.
+    public DrillWriter(DrillTable table, List<Upstream> places) {
+        this.table = table;
+        this.places = places;
+    }
+
+    public DrillWriter start() {
+        Thread.ofPlatform().name("drill").daemon().start(this::write);
+        return this;
+    }
+
+    private void write() {
+        while (!ended) {
+            try (Connection session = table.connect(places);
+                    Statement statement = session.createStatement()) {
+                session.setNetworkTimeout(Runnable::run, 0);
+                while (!ended) {
+                    insert(statement);
+                    LockSupport.parkNanos(BETWEEN_WRITES.toNanos());
+                }
+            } catch (SQLException failure) {
+                trouble = String.valueOf(failure.getMessage());
+                LockSupport.parkNanos(BETWEEN_WRITES.toNanos());
+            }
+        }
+    }
+
+    private void insert(Statement statement) throws SQLException {
+        String id = UUID.randomUUID().toString();
+        try {
+            statement.execute("INSERT INTO tamada_drill.writes VALUES ('" + id + "')");
+        } catch (SQLException failure) {
+            synchronized (this) {
+                failed++;
+            }
+            throw failure;
+        }
+        synchronized (this) {
+            long now = System.nanoTime();
+            longestNanos = acknowledged.isEmpty() ? 0 : Math.max(longestNanos, now - lastNanos);
+            lastNanos = now;
+            acknowledged.add(id);
+            notifyAll();
+        }
+    }
+
+    /// Waits for so many more acknowledged writes.
+    public synchronized void awaitWrites(int more, Duration patience)
+            throws IOException, InterruptedException {
+        int wanted = acknowledged.size() + more;
+        long endNanos = System.nanoTime() + patience.toNanos();
+        while (acknowledged.size() < wanted) {
+            if (System.nanoTime() - endNanos > 0) {
+                throw new IOException(
+                        "the drill cannot write at %s: %s".formatted(places, trouble));
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        }
+    }
+
+    public synchronized Outcome end() throws IOException {
+        ended = true;
+        return new Outcome(
+                Duration.ofNanos(longestNanos),
+                acknowledged.size(),
+                failed,
+                table.missing(acknowledged));
+    }
+}

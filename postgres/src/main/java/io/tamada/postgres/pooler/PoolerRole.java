@@ -1,0 +1,79 @@
+package io.tamada.postgres.pooler;
+
+import io.tamada.postgres.operation.RoleProvision;
+import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The role with which poolers look up the passwords of clients. It can do nothing else, and learns
+/// none of a superuser or a replication role.
+public final class PoolerRole {
+
+    public static final String NAME = "tamada_pooler";
+    public static final String LOOK_UP = "SELECT * FROM pg_catalog.tamada_pooler_login($1)";
+
+    /// No owner of a database can put another function in its place in `pg_catalog`, and no dump
+    // has
+    /// it. A GRANT would be dumped, so the function checks its caller itself.
+    private static final String FUNCTION =
+            """
+        CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_login(text) RETURNS TABLE (usename text, passwd text)
+        LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+            SELECT rolname::text, rolpassword FROM pg_catalog.pg_authid
+            WHERE session_user = 'tamada_pooler' AND rolname = $1 AND rolcanlogin AND rolpassword IS NOT NULL
+              AND NOT rolsuper AND NOT rolreplication AND coalesce(rolvaliduntil > now(), true)
+        $$;
+        DO $$ BEGIN
+            IF NOT has_database_privilege('tamada_pooler', current_database(), 'CONNECT') THEN
+                EXECUTE format('GRANT CONNECT ON DATABASE %I TO tamada_pooler', current_database());
+            END IF;
+        END $$""";
+
+    private final PooledServer server;
+
+    /// What was made, by its oid: what somebody drops is made again.
+    private final Set<String> made = new HashSet<>();
+
+    private PostgresSettings.@Nullable Role known;
+
+    public PoolerRole(PooledServer server) {
+        this.server = server;
+    }
+
+    /// Makes what is missing, on a primary.
+    ///
+    /// @param everywhere whether the pooler asks in the database of each client, as old ones do.
+    public void provide(PostgresSettings.Role role, boolean everywhere) throws IOException {
+        try (Connection session = server.session(null)) {
+            if (!role.equals(known)
+                    || Sessions.one(session, "SELECT to_regrole('tamada_pooler')") == null) {
+                RoleProvision.provide(session, role, "NOINHERIT");
+                known = role;
+            }
+            for (List<String> database :
+                    PooledServer.rows(
+                            session,
+                            "SELECT oid, datname, has_database_privilege('tamada_pooler', oid, 'CONNECT') FROM pg_database WHERE datallowconn AND datconnlimit > -2")) {
+                String name = database.get(1);
+                if ((everywhere || name.equals(session.getCatalog()))
+                        && (!made.contains(database.get(0)) || database.get(2).equals("f"))) {
+                    try (Connection there = server.session(name);
+                            Statement statement = there.createStatement()) {
+                        statement.execute("SET synchronous_commit TO local;" + FUNCTION);
+                    }
+                    made.add(database.get(0));
+                }
+            }
+        } catch (SQLException failure) {
+            throw new IOException(
+                    "the role " + NAME + " cannot be provided: " + failure.getMessage(), failure);
+        }
+    }
+}
