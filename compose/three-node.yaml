@@ -18,6 +18,7 @@ x-environment: &environment
   LOCATION_API_URLS: http://locations:8080
   MIN_NODES: ${MIN_NODES:-3}
   SYNCHRONOUS_MODE: ${SYNCHRONOUS_MODE:-}
+  POOLING_ENABLED: ${POOLING_ENABLED:-}
 
 x-node: &node
   image: tamada

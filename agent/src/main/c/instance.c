@@ -140,3 +140,8 @@ int instance_signal(int signal_number, uint64_t *fresh)
         }
     }
 }
+
+int instance_is_removed(void)
+{
+    return access(data_directory, F_OK) != 0 && errno == ENOENT;
+}

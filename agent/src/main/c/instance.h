@@ -19,4 +19,7 @@ int instance_open(const char *data_directory);
  */
 int instance_signal(int signal_number, uint64_t *fresh);
 
+/* Whether the data directory is gone. This alone may ask a disk: only for when no process is left. */
+int instance_is_removed(void);
+
 #endif

@@ -8,8 +8,8 @@
  * Returns 0 once a guard listens in the background; 3 when another one does already; 1, with the
  * reason on standard error, when it cannot be. From then on it touches no file, writes no log,
  * allocates nothing, and ends only by SIGKILL, by a request to retire, when it has stood by
- * without a deadline and without an agent for some seconds, or when DIRECTORY was removed and
- * nothing of the instance is left.
+ * without a deadline and without an agent for some seconds, or when one of the two directories was
+ * removed and nothing of the instance is left.
  */
 #define _GNU_SOURCE
 #include "guard.h"
@@ -157,7 +157,7 @@ static void stand_guard(void)
         int patience = guard_patience();
         if (is_alone()) {
             int over = !guard_is_bound() && boottime() - alone_since >= IDLE_NANOS;
-            if (over || (guard_has_cleared() && is_homeless())) {
+            if (over || (guard_has_cleared() && (is_homeless() || instance_is_removed()))) {
                 unlink(SOCKET);
                 return;
             }

@@ -8,6 +8,7 @@ import io.tamada.agent.guard.Guard;
 import io.tamada.agent.guard.GuardProgram;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.WatchdogSettings;
+import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.fencing.FencingStatus.Mode;
 import io.tamada.core.port.Fencing;
 import io.tamada.postgres.LinuxPostgresControl;
@@ -42,10 +43,11 @@ final class Fences implements AutoCloseable {
         this.deadman =
                 new Deadman(
                         shared.deadline,
-                        new Server(postgres),
+                        new Server(postgres, guard),
                         shared.clock,
                         shared::isPaused,
                         GRACE_AT_START);
+        shared.deadman = deadman;
     }
 
     /// The fences outside this process, as the loop tells them of its lease.
@@ -101,11 +103,17 @@ final class Fences implements AutoCloseable {
     }
 
     /// The local server as the deadman stops it.
-    private record Server(LinuxPostgresControl postgres) implements FencedServer {
+    private record Server(LinuxPostgresControl postgres, @Nullable Guard guard)
+            implements FencedServer {
 
         @Override
         public boolean mayBePrimary() {
             return postgres.observe().mayBePrimary();
+        }
+
+        @Override
+        public boolean isGuarded() {
+            return guard != null && guard.rung().state() == FencingStatus.State.ARMED;
         }
 
         @Override

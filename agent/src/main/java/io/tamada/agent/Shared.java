@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.tamada.agent.fencing.Deadman;
 import io.tamada.agent.run.SettingsInForce;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.run.SystemClock;
@@ -18,6 +19,7 @@ import io.tamada.rest.RestSettings;
 import io.tamada.rest.control.RestartSchedule;
 import java.time.Instant;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What the threads of one agent share: the loop, the REST API, the deadman and the monitor of the
 /// server. Any of them may use any of it at any time.
@@ -26,12 +28,16 @@ final class Shared {
     final SystemClock clock = new SystemClock();
     final Waker waker = new Waker();
     final ProbeBoard probe = new ProbeBoard();
-    final WriteDeadline deadline = new WriteDeadline();
+
+    final WriteDeadline deadline = new WriteDeadline(this::wakeDeadman);
     final FailsafeBoard consent = new FailsafeBoard();
     final OrderBoard orders = new OrderBoard();
     final RestartSchedule restarts = new RestartSchedule(waker::wake);
     final SnapshotBoard snapshots;
     final SettingsInForce settings;
+    /// Null until the fences stand.
+    volatile @Nullable Deadman deadman;
+
     private volatile RestSettings rest;
 
     /// @param onSnapshot hears of every turn of the loop.
@@ -49,6 +55,17 @@ final class Shared {
         settings.reloaded(next);
         rest = SettingsMapping.rest(next, Version.text());
         waker.wake();
+    }
+
+    void serverChanged() {
+        waker.wake();
+        wakeDeadman();
+    }
+
+    void wakeDeadman() {
+        if (deadman != null) {
+            deadman.wake();
+        }
     }
 
     boolean mayWrite() {

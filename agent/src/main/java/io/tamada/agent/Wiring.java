@@ -36,6 +36,7 @@ import io.tamada.dcs.PatroniClusterStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.UnusableCertificateException;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.grpc.EtcdWatch;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.os.FileFailure;
@@ -83,6 +84,7 @@ public final class Wiring {
     private final Succession succession;
     private volatile AgentSettings startedWith;
     private volatile boolean stopping;
+    private @Nullable EtcdWatch watch;
     private volatile @Nullable HaLoop loop;
 
     /// @param configFile where SIGHUP reads the settings again; null when they came from the
@@ -114,7 +116,7 @@ public final class Wiring {
                         SettingsMapping.postgres(shared.settings, programs),
                         shared.clock,
                         shared.probe,
-                        shared.waker::wake,
+                        shared::serverChanged,
                         () -> SettingsMapping.scripts(shared.settings.get()),
                         shared::isRestarting,
                         shared::mayWrite);
@@ -323,22 +325,23 @@ public final class Wiring {
     /// Lets changes of other members wake the loop.
     private void watch(EtcdConnection etcd) {
         ClusterKeys keys = new ClusterKeys(settings.namespace(), settings.scope());
-        etcd.watch(
-                keys.prefix(),
-                (key, before, after) -> {
-                    if (key.equals(keys.eventsChanged)) {
-                        monitoring.events().changed();
-                    }
-                    if (keys.wakes(settings.name(), key, before, after)) {
-                        shared.waker.wake();
-                    }
-                    return false;
-                },
-                () -> {
-                    shared.waker.wake();
-                    // A watch that begins anew may have missed some.
-                    monitoring.events().changed();
-                });
+        watch =
+                etcd.watch(
+                        keys.prefix(),
+                        (key, before, after) -> {
+                            if (key.equals(keys.eventsChanged)) {
+                                monitoring.events().changed();
+                            }
+                            if (keys.wakes(settings.name(), key, before, after)) {
+                                shared.waker.wake();
+                            }
+                            return false;
+                        },
+                        () -> {
+                            shared.waker.wake();
+                            // A watch that begins anew may have missed some.
+                            monitoring.events().changed();
+                        });
     }
 
     private Action.@Nullable Exit endBy(NameCheck name) {
@@ -353,13 +356,19 @@ public final class Wiring {
 
     /// After every turn of the loop.
     private void observed(Snapshot snapshot) {
+        shared.wakeDeadman();
         poolers.observed(snapshot);
         pause.observed(snapshot);
         journal.observed(snapshot);
         monitoring.observed(snapshot);
+        // The loop reads once a turn in any case.
+        if (watch != null) {
+            watch.askAfter(snapshot.timing().loopWait().minusSeconds(1));
+        }
         Member self = snapshot.self();
         postgres.leadsStandbyCluster(self != null && self.role() == MemberRole.STANDBY_LEADER);
-        if (snapshot.decision().rule() == RuleId.LEADER_HANDS_OVER) {
+        if (snapshot.decision().rule() == RuleId.LEADER_HANDS_OVER
+                || snapshot.decision().rule() == RuleId.SYNC_SERVER_DIED) {
             postgres.handedOver();
         }
     }

@@ -331,6 +331,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
 
     @Override
     public void configure(ClusterConfig config) {
+        instance.monitor().paceFor(config);
         if (instance.configuration().accept(config)) {
             commands.configure();
         }

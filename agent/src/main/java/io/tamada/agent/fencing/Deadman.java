@@ -21,12 +21,18 @@ public final class Deadman {
     /// How often the deadline is looked at; far below the least stop budget.
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
+    /// Between two looks while nothing can fall due. Changes of deadline and server wake it.
+    private static final Duration REST = Duration.ofSeconds(1);
+
     private final WriteDeadline deadline;
     private final FencedServer instance;
     private final TimeSource time;
     private final BooleanSupplier paused;
     private final Thread thread;
     private volatile boolean closed;
+
+    /// A lock that a look waits for may use up the permit of a wake-up.
+    private volatile boolean woken;
 
     private DeadmanWatch known;
 
@@ -51,6 +57,12 @@ public final class Deadman {
         thread.start();
     }
 
+    /// The deadline or the server may have changed. Any thread.
+    public void wake() {
+        woken = true;
+        LockSupport.unpark(thread);
+    }
+
     public void close() {
         closed = true;
         LockSupport.unpark(thread);
@@ -61,8 +73,11 @@ public final class Deadman {
     private void watch() {
         boolean failed = false;
         while (!closed) {
+            woken = false;
+            Duration pause = LOOK_EVERY;
             try {
                 look();
+                pause = untilNextLook();
                 failed = false;
             } catch (RuntimeException failure) {
                 if (!failed) {
@@ -70,8 +85,22 @@ public final class Deadman {
                 }
                 failed = true;
             }
-            LockSupport.parkNanos(LOOK_EVERY.toNanos());
+            LockSupport.parkNanos((woken ? LOOK_EVERY : pause).toNanos());
         }
+    }
+
+    /// A thread's sleep stands still with a suspended machine, and the guard's timer does not. So a
+    /// primary without a guard is watched closely all the time.
+    Duration untilNextLook() {
+        WriteDeadline.Term term = deadline.current();
+        boolean rests =
+                term == null
+                        ? !instance.mayBePrimary()
+                        : instance.isGuarded()
+                                && time.now()
+                                        .plus(REST)
+                                        .isBefore(term.timing().quitBy(term.mayWriteUntil()));
+        return rests ? REST : LOOK_EVERY;
     }
 
     /// One look; acts at once.

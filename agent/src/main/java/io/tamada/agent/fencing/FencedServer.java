@@ -13,4 +13,9 @@ public interface FencedServer {
 
     /// SIGKILL to every process of the instance.
     void kill();
+
+    /// Whether the guard has a deadline, too.
+    default boolean isGuarded() {
+        return false;
+    }
 }

@@ -63,6 +63,7 @@ final class DynamicCheck {
                 "rejoin_patience",
                 "rebuild_standby",
                 "rebuild_lag",
+                "restart_in_place",
                 // Of a pause that has begun.
                 "pause_reason",
                 "pause_until");

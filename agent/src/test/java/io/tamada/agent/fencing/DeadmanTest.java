@@ -24,6 +24,7 @@ class DeadmanTest {
     private Monotonic now = new Monotonic(0);
     private boolean primary = true;
     private boolean paused;
+    private boolean guarded;
     private final AtomicInteger unreadable = new AtomicInteger();
     private final CountDownLatch killed = new CountDownLatch(1);
 
@@ -34,6 +35,11 @@ class DeadmanTest {
                         @Override
                         public boolean mayBePrimary() {
                             return primary;
+                        }
+
+                        @Override
+                        public boolean isGuarded() {
+                            return guarded;
                         }
 
                         @Override
@@ -63,6 +69,17 @@ class DeadmanTest {
         assertThat(signals).containsExactly("quit");
         lookFrom(4_000, 4_500);
         assertThat(signals.subList(1, signals.size())).hasSize(11).containsOnly("kill");
+    }
+
+    @Test
+    void itRestsOnlyBesideAGuardAndNeverPastTheMomentToQuit() {
+        assertThat(deadman.untilNextLook()).as("a primary without a lease").hasMillis(50);
+        leaseUntil(5_000);
+        assertThat(deadman.untilNextLook()).hasMillis(50);
+        guarded = true;
+        assertThat(deadman.untilNextLook()).hasMillis(1_000);
+        now = now.plus(Duration.ofMillis(2_500));
+        assertThat(deadman.untilNextLook()).hasMillis(50);
     }
 
     @Test

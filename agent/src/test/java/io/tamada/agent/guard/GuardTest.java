@@ -23,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -298,13 +299,22 @@ class GuardTest {
 
     @Test
     void aGuardThatHasStruckGoesWhenItsDirectoryIsRemoved() throws Exception {
+        goesWith(GuardedNode::place);
+    }
+
+    @Test
+    void aGuardThatHasStruckGoesWhenTheDataAreRemoved() throws Exception {
+        goesWith(guarded -> guarded.node.settings.dataDirectory());
+    }
+
+    private void goesWith(Function<GuardedNode, Path> directory) throws Exception {
         try (GuardedNode guarded = GuardedNode.primary(root)) {
             Guard agent = guarded.agent();
             agent.arm(guarded.in(0), guarded.in(0));
             long pid = guarded.guardPid();
             guarded.awaitEnd();
             agent.close();
-            DurableFiles.deleteTree(guarded.place());
+            DurableFiles.deleteTree(directory.apply(guarded));
             GuardedNode.await("its end", () -> !guarded.isGuardAlive(pid));
         }
     }

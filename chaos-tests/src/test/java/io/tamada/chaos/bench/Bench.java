@@ -20,6 +20,7 @@ public final class Bench {
     private static final String USAGE =
             "usage: bench [--rounds N] [--times TTL,LOOP_WAIT,RETRY_TIMEOUT]"
                     + " [--only tamada|patroni]\n"
+                    + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
     private record Options(int rounds, int ttl, int loopWait, int retryTimeout, String only) {
@@ -70,6 +71,12 @@ public final class Bench {
                     Integer.parseInt(arguments[1]),
                     Duration.ofMinutes(Long.parseLong(arguments[2])),
                     Integer.parseInt(arguments[3]));
+            return;
+        }
+        if (arguments.length == 4 && arguments[0].equals("--pooling")) {
+            AgentProgram program =
+                    arguments[1].equals("patroni") ? AgentProgram.patroni() : AgentProgram.tamada();
+            PooledLoad.run(program, Integer.parseInt(arguments[2]), Integer.parseInt(arguments[3]));
             return;
         }
         Options options = Options.parse(arguments);

@@ -8,6 +8,11 @@ enum Metric {
     PRIMARY_REQUESTS("`/primary`, 16 connections", "requests/s", Better.MORE, ">= 10 x"),
     MEMORY("memory of the idle leader's agent (PSS)", "MiB", Better.LESS, "<= 110"),
     FIRST_ANSWER("start of an agent to its first REST answer", "s", Better.LESS, "<= 1.5"),
+    IDLE_PROCESSOR("processor time of an idle agent and its guard", "s/min", Better.LESS, "<= 0.2"),
+    IDLE_REQUESTS("calls to etcd of an idle agent", "1/min", Better.LESS, "<= 15"),
+    SWITCHOVER("switchover, last write to first write", "s", Better.LESS, "<= 0.2"),
+    SYNCHRONOUS_DEATH("postmaster killed to writable, synchronous", "s", Better.LESS, "<= 0.3"),
+    SYNCHRONOUS_COST("what synchronous replication adds to a commit", "ms", Better.LESS, "< 10"),
     IN_PLACE("postmaster killed to writable in place", "s", Better.LESS, "<= 1.5"),
     HANDOVER("SIGTERM of the leader to writable elsewhere", "s", Better.LESS, ""),
     FAILOVER("primary's node killed to writable elsewhere", "s", Better.LESS, "");

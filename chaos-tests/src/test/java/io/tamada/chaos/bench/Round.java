@@ -5,6 +5,7 @@ import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Ledger;
 import io.tamada.chaos.cluster.LedgerReport;
 import io.tamada.chaos.cluster.Processes;
+import io.tamada.chaos.cluster.Rest;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import java.io.IOException;
@@ -12,8 +13,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// One cluster from its birth to the loss of a node, every metric once. A metric that could not
 /// be taken is absent, and why is printed.
@@ -22,6 +27,8 @@ final class Round {
     private static final Path KEPT = Path.of("target", "clusters", "bench").toAbsolutePath();
     private static final Duration BOUND = Duration.ofMinutes(2);
     private static final Duration UNTIL_IDLE = Duration.ofSeconds(10);
+    private static final Duration WRITING = Duration.ofSeconds(2);
+    private static final int REPEATS = 10;
     private static final double KIB_A_MIB = 1024;
 
     private final TestCluster cluster;
@@ -53,11 +60,92 @@ final class Round {
 
         Await.pause(UNTIL_IDLE);
         note(Metric.MEMORY, pssMib(primary.agent().pid()));
+        idle();
         note(Metric.PRIMARY_REQUESTS, Requests.aSecond(primary.restPort(), "/primary"));
         note(Metric.FIRST_ANSWER, firstAnswer(cluster.others(primary).getFirst()));
         primary = killPostmaster(cluster.awaitOnePrimaryAndStreaming(3, BOUND));
         primary = lose(primary, Metric.HANDOVER);
         lose(primary, Metric.FAILOVER);
+        note(Metric.SWITCHOVER, medianGap(cluster::switchOver, false));
+        double alone = commitMillis(whole(false));
+        Rest.command(whole(false).restPort(), "PATCH", "/config", "{\"synchronous_mode\": true}");
+        note(Metric.SYNCHRONOUS_COST, commitMillis(whole(true)) - alone);
+        note(Metric.SYNCHRONOUS_DEATH, medianGap(TestNode::killPostmaster, true));
+    }
+
+    /// The mean of the three nodes, in the second minute of their rest.
+    private void idle() {
+        Await.pause(Duration.ofMinutes(1));
+        double seconds = processorSeconds();
+        double calls = etcdCalls();
+        Await.pause(Duration.ofMinutes(1));
+        note(Metric.IDLE_PROCESSOR, (processorSeconds() - seconds) / 3);
+        note(Metric.IDLE_REQUESTS, (etcdCalls() - calls) / 3);
+    }
+
+    private double processorSeconds() {
+        return cluster.nodes().stream()
+                        .flatMap(
+                                node ->
+                                        Stream.of(
+                                                node.agent().pid(),
+                                                Processes.guard(node.dataDirectory())))
+                        .flatMap(
+                                pid ->
+                                        ProcessHandle.of(pid)
+                                                .flatMap(
+                                                        process ->
+                                                                process.info().totalCpuDuration())
+                                                .stream())
+                        .mapToLong(Duration::toMillis)
+                        .sum()
+                / 1e3;
+    }
+
+    private double etcdCalls() {
+        int port = Integer.parseInt(cluster.etcd().hosts().getFirst().replaceFirst(".*:", ""));
+        return Rest.ask(port, "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("grpc_server_started_total"))
+                .mapToDouble(line -> Double.parseDouble(line.replaceFirst(".* ", "")))
+                .sum();
+    }
+
+    private TestNode whole(boolean synchronous) {
+        TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BOUND);
+        if (synchronous) {
+            cluster.awaitSynchronousStandbys("sync", 1, BOUND);
+        }
+        return primary;
+    }
+
+    /// The longest time without a write while this is done to the primary.
+    private double medianGap(Consumer<TestNode> deed, boolean synchronous) {
+        List<Double> gaps = new ArrayList<>();
+        while (gaps.size() < REPEATS) {
+            TestNode primary = whole(synchronous);
+            try (Ledger ledger = Ledger.begin(cluster, primary)) {
+                ledger.awaitAnyWriteAfter(System.nanoTime() + WRITING.toNanos(), BOUND);
+                long postmaster = Processes.postmaster(primary.dataDirectory());
+                deed.accept(primary);
+                ledger.awaitAnyWriteAfter(
+                        primary.awaitPostmasterOtherThan(postmaster, BOUND), BOUND);
+                gaps.add(ledger.end().longestGap().toMillis() / 1e3);
+            }
+        }
+        System.out.println("  " + gaps);
+        return Bench.median(gaps);
+    }
+
+    private double commitMillis(TestNode primary) {
+        try (Ledger ledger = Ledger.begin(cluster, primary)) {
+            ledger.awaitAnyWriteAfter(System.nanoTime() + WRITING.toNanos(), BOUND);
+            return Bench.median(
+                    ledger.end().acknowledged().stream()
+                            .map(write -> (write.ackedNanos() - write.sentNanos()) / 1e6)
+                            .toList());
+        }
     }
 
     private static double firstAnswer(TestNode standby) {

@@ -114,14 +114,10 @@ public final class NodeGroup {
                 () -> {
                     List<Long> left = processes();
                     left.forEach(Signals.KILL::to);
-                    return left.isEmpty();
+                    // A process that exits is listed no more before it has left the group.
+                    return left.isEmpty() && directory.toFile().delete();
                 },
                 () -> processes() + " are there");
-        try {
-            Files.delete(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private boolean isFrozen(String value) {

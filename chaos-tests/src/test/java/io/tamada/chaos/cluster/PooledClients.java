@@ -17,20 +17,22 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// An application: JDBC clients without a timeout, each transaction of two statements.
 public final class PooledClients implements AutoCloseable {
 
-    /// `-Dtamada.pgbouncer=PATH` names another release.
+    /// The variable `PGBOUNCER` names another release.
     public static final String PGBOUNCER =
-            System.getProperty("tamada.pgbouncer", "/usr/sbin/pgbouncer");
+            System.getenv().getOrDefault("PGBOUNCER", "/usr/sbin/pgbouncer");
 
     public static final boolean PREPARES = prepares();
     public static final String PASSWORD = "app-secret";
 
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger failedTransactions = new AtomicInteger();
     private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
     private final Map<Thread, Long> lastSent = new ConcurrentHashMap<>();
     private volatile boolean ended;
@@ -82,8 +84,10 @@ public final class PooledClients implements AutoCloseable {
 
     private void work(int port, Duration between, String sql) {
         while (!ended) {
+            boolean loggedIn = false;
             try (Connection session = connect(port);
                     PreparedStatement statement = session.prepareStatement(sql)) {
+                loggedIn = true;
                 session.setAutoCommit(false);
                 while (!ended) {
                     long sent = System.nanoTime();
@@ -95,6 +99,7 @@ public final class PooledClients implements AutoCloseable {
                     Await.pause(between);
                 }
             } catch (SQLException failure) {
+                failedTransactions.addAndGet(loggedIn ? 1 : 0);
                 failures.add(Instant.now() + " at " + port + ": " + failure.getMessage());
                 Await.pause(between);
             }
@@ -116,6 +121,11 @@ public final class PooledClients implements AutoCloseable {
     /// Those since the last call; a login that fails counts, too.
     public List<String> takeFailures() {
         return Stream.generate(failures::poll).takeWhile(Objects::nonNull).toList();
+    }
+
+    /// Those since the last call, without logins.
+    public int takeFailedTransactions() {
+        return failedTransactions.getAndSet(0);
     }
 
     public List<Commit> commits() {

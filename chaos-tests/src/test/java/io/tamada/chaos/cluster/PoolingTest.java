@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What applications notice through the poolers.
+@Thorough
 class PoolingTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
@@ -64,14 +65,6 @@ class PoolingTest {
         return leader;
     }
 
-    private static Rest.Answer switchOver(TestNode leader) {
-        return Rest.command(
-                leader.restPort(),
-                "POST",
-                "/switchover",
-                "{\"leader\": \"" + leader.name() + "\"}");
-    }
-
     private static Rest.Answer restart(TestNode node) {
         return Rest.command(node.restPort(), "POST", "/restart", "{}");
     }
@@ -100,11 +93,12 @@ class PoolingTest {
             execute(report, "BEGIN; INSERT INTO orders VALUES (0)");
             // It is young at first, and the pause runs out over it; the second time nobody is
             // paused.
-            assertThat(switchOver(whole()).body()).contains("Switchover failed", "of app in app");
+            assertThat(cluster.switchOver(whole()).body())
+                    .contains("Switchover failed", "of app in app");
             assertThat(restart(whole()).body()).contains("restart failed", "idle in transaction");
             execute(report, "COMMIT");
         }
-        assertThat(switchOver(whole()).body())
+        assertThat(cluster.switchOver(whole()).body())
                 .contains("Successfully")
                 .containsPattern("[1-6] pooled clients waited .* pause \\d+, stop \\d+");
         assertThat(restart(whole()).body())
@@ -163,7 +157,6 @@ class PoolingTest {
     }
 
     @Test
-    @Thorough
     void noClientHangsOnALeaderThatIsDeadOrSilent() throws SQLException {
         for (boolean silent : List.of(false, true)) {
             TestNode old = whole();
@@ -192,14 +185,13 @@ class PoolingTest {
     }
 
     @Test
-    @Thorough
     void aPauseEndsWhateverBecomesOfTheAgentThatOrderedIt() {
         PooledClients clients = CLUSTERS.closing(new PooledClients());
         cluster.nodes().forEach(node -> clients.writing(node.poolerPort(), 1, PACE));
         for (String step : List.of("[T1110]", "[T1115]", "[T1120]", "[T1130]")) {
             TestNode old = whole();
             int before = old.agent().output().length();
-            Thread.ofPlatform().daemon().start(() -> switchOver(old));
+            Thread.ofPlatform().daemon().start(() -> cluster.switchOver(old));
             Await.until(
                     step,
                     PATIENCE,
@@ -250,7 +242,6 @@ class PoolingTest {
     }
 
     @Test
-    @Thorough
     void everyDrillReportsAndLeavesNothingBehind() {
         assertThatThrownBy(() -> drill(cluster.others(whole()).getFirst(), "server"))
                 .hasMessageContaining("has to run on the machine of");

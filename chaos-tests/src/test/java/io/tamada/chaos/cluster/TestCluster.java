@@ -196,6 +196,15 @@ public final class TestCluster implements AutoCloseable {
                 });
     }
 
+    /// Hands the lead to whoever fits best.
+    public Rest.Answer switchOver(TestNode leader) {
+        return Rest.command(
+                leader.restPort(),
+                "POST",
+                "/switchover",
+                "{\"leader\": \"" + leader.name() + "\"}");
+    }
+
     public List<TestNode> others(TestNode than) {
         return nodes.stream().filter(node -> node != than).toList();
     }

@@ -34,6 +34,7 @@ final class Explanation {
             case "node-freeze", "sync-node-freeze" -> List.of(Cause.NODE_STOOD_STILL);
             case "cut-to-etcd", "cut-from-etcd", "cut-both-ways" -> List.of(Cause.CUT_OFF);
             case "node-kill", "sync-node-kill", "quorum-node-kill" -> List.of(Cause.NODE_DIED);
+            case "sync-server-kill", "quorum-server-kill" -> List.of(Cause.POSTMASTER_DIED);
             case "switchover" -> List.of(Cause.SWITCHOVER);
             case "etcd-minority" -> List.of(Cause.ETCD_MEMBER_DOWN);
             case "etcd-majority", "failsafe-outage" -> List.of(Cause.ETCD_DOWN);

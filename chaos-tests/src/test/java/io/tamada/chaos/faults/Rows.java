@@ -52,6 +52,8 @@ final class Rows {
                 synchronous("sync-node-kill", SYNCHRONOUS),
                 synchronous("quorum-node-kill", QUORUM),
                 synchronousFrozen(),
+                serverKilled("sync-server-kill", SYNCHRONOUS),
+                serverKilled("quorum-server-kill", QUORUM),
                 diskFull(),
                 diskFullButForWal(),
                 diskHangs(),
@@ -232,6 +234,22 @@ final class Rows {
                         EITHER_LEADS.losingNothing(),
                         AgentFaults.someNodeKilled())
                 .of(Family.SYNCHRONOUS)
+                .on(plan -> plan.withDcs("synchronous_mode", mode));
+    }
+
+    private static Row serverKilled(String name, String mode) {
+        return Row.other(
+                        name,
+                        "the primary's postmaster killed, its agent alive, synchronous_mode "
+                                + mode.replace("'", ""),
+                        OTHER_LEADS.losingNothing(),
+                        AgentFaults.withPostmasterKilled(
+                                scene -> {
+                                    scene.begins();
+                                    scene.lastUntilSomebodyTookOver();
+                                }))
+                .of(Family.SYNCHRONOUS)
+                .withBusyClients()
                 .on(plan -> plan.withDcs("synchronous_mode", mode));
     }
 

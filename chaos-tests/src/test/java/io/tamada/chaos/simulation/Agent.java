@@ -147,7 +147,9 @@ final class Agent {
         loop = running;
         while (running.exit() == null) {
             world.report().ticks++;
+
             Duration sleep = running.tick();
+
             node.maintenance().turnEnds();
             process.sleep(Math.max(0, node.clock().trueNanosOf(sleep)));
         }

@@ -17,7 +17,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// The mistakes of {@link Mutation}, where they are planted in a port.
@@ -30,6 +32,9 @@ final class Mutants {
             return LateSync.over(real);
         }
         Mutation mutation = world.mutation();
+        if (mutation == Mutation.RELEASED_KEY_BELIEVED_IN) {
+            return believing(time, real);
+        }
         ViewChange change =
                 switch (mutation) {
                     case RECORDS_UNSEEN -> new RecordsUnseen();
@@ -69,6 +74,31 @@ final class Mutants {
                             } catch (InvocationTargetException failed) {
                                 throw failed.getCause() == null ? failed : failed.getCause();
                             }
+                        });
+    }
+
+    /// After a release, readings still show the key, and renewals succeed without etcd.
+    private static ClusterStore believing(TimeSource time, ClusterStore real) {
+        Map<String, Object> last = new HashMap<>();
+        return (ClusterStore)
+                Proxy.newProxyInstance(
+                        ClusterStore.class.getClassLoader(),
+                        new Class<?>[] {ClusterStore.class},
+                        (_, method, arguments) -> {
+                            String name = method.getName();
+                            if (last.containsKey("releaseLeadership")
+                                    && name.equals("renewLeadership")) {
+                                return new ClusterStore.RenewOutcome.Renewed(
+                                        time.now(), (Duration) arguments[0]);
+                            }
+                            if (!last.containsKey("releaseLeadership") || !name.equals("read")) {
+                                try {
+                                    last.put(name, method.invoke(real, arguments));
+                                } catch (InvocationTargetException failed) {
+                                    throw failed.getTargetException();
+                                }
+                            }
+                            return last.get(name);
                         });
     }
 

@@ -38,7 +38,11 @@ enum Mutation {
     STANDBYS_NOT_AWAITED,
     /// A standby follows before it knows whether it is on the leader's line, and what it has of
     /// another line counts as confirmed.
-    OLD_TIMELINE_COUNTS;
+    OLD_TIMELINE_COUNTS,
+    /// A server that stands still is taken for dead, and its key is released.
+    STOPPED_SERVER_TAKEN_FOR_DEAD,
+    /// A leader that has released its key believes that it has it still.
+    RELEASED_KEY_BELIEVED_IN;
 
     /// What has to go wrong for the mistake to show; empty when the usual swarm finds it.
     List<FaultKind> faults() {
@@ -61,6 +65,8 @@ enum Mutation {
                             FaultKind.NODE_PAUSE,
                             FaultKind.ANOTHER_LEADER_ASKED,
                             FaultKind.SYNC_SETTINGS_CHANGED);
+            case STOPPED_SERVER_TAKEN_FOR_DEAD -> List.of(FaultKind.SERVER_STOPPED);
+            case RELEASED_KEY_BELIEVED_IN -> List.of(FaultKind.SERVER_CRASH);
             case STANDBYS_NOT_AWAITED ->
                     List.of(FaultKind.ANOTHER_LEADER_ASKED, FaultKind.SWITCHOVER_SCHEDULED);
             case OLD_TIMELINE_COUNTS ->
@@ -91,6 +97,10 @@ enum Mutation {
             case TIMELINE_UNCLAIMED -> List.of(Kind.TIMELINE_TWICE);
             case RECORDS_UNSEEN -> List.of(Kind.WRITER_WITHOUT_LEASE, Kind.TWO_WRITERS);
             case STATUS_FORGOTTEN -> List.of(Kind.PROMOTED_TOO_FAR_BEHIND);
+            case STOPPED_SERVER_TAKEN_FOR_DEAD ->
+                    List.of(Kind.WRITER_WITHOUT_LEASE, Kind.TWO_WRITERS);
+            case RELEASED_KEY_BELIEVED_IN ->
+                    List.of(Kind.PRIMARY_WITHOUT_LEASE, Kind.WRITER_WITHOUT_LEASE);
             case TAGS_UNREAD -> List.of(Kind.NOFAILOVER_LEADS);
             case STANDBYS_NOT_AWAITED -> List.of(Kind.SWITCHOVER_LOSES);
         };

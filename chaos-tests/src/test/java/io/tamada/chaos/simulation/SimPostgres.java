@@ -95,6 +95,11 @@ final class SimPostgres implements PostgresControl {
     }
 
     private ServerProcess serverProcess() {
+        if (world.mutation() == Mutation.STOPPED_SERVER_TAKEN_FOR_DEAD
+                && instance.isStopped()
+                && world.settings().synchronous().isOn()) {
+            return new ServerProcess.Down(true);
+        }
         return switch (instance.server()) {
             case DOWN -> new ServerProcess.Down(instance.startsFromCrash());
             case STARTING -> new ServerProcess.NotAnswering(since(), false);

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param storageTimeout how long a primary's storage may refuse or hold up writes before it hands
 ///     over; zero means for ever. Ours; Patroni does not look at the storage.
 /// @param rejoin settings of the way back, under `tamada`.
+/// @param restartsInPlace whether a primary that has died starts again though a synchronous standby
+///     could take over.
 /// @param postgres settings under `postgresql`.
 /// @param json the document as it was read, for those who show it.
 @RecordBuilder
@@ -45,6 +47,7 @@ public record ClusterConfig(
         Duration storageTimeout,
         Rejoin rejoin,
         PoolingSettings pooling,
+        boolean restartsInPlace,
         PostgresPart postgres,
         String json)
         implements ClusterConfigBuilder.With {
@@ -149,6 +152,7 @@ public record ClusterConfig(
                     Duration.ofSeconds(30),
                     Rejoin.DEFAULTS,
                     PoolingSettings.OFF,
+                    false,
                     PostgresPart.DEFAULTS,
                     "{}");
 

@@ -380,6 +380,10 @@ final class LeaderlessRules {
                         "the last attempt failed: " + failed.reason());
             }
         }
+        Decision othersFirst = HandOverRules.othersFirst(seen, situation.view());
+        if (othersFirst != null) {
+            return othersFirst;
+        }
         return new Decision(
                 RuleId.START_WITHOUT_LEADER,
                 "",

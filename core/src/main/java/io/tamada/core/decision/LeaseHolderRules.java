@@ -496,6 +496,9 @@ final class LeaseHolderRules {
 
     private static Decision bringBack(Observation seen, Situation.Leading leading) {
         Decision handOver = SwitchoverRules.stopped(seen, leading.view());
+        if (handOver == null) {
+            handOver = HandOverRules.serverDied(seen, leading.view());
+        }
         if (handOver != null) {
             return handOver;
         }

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the others must be asked before this member can decide: when there is no leader, and
-/// when this one is asked to go or may not be promoted.
+/// when this one is asked to go, may not be promoted, or has lost its server.
 public final class PeerQuestions {
 
     private PeerQuestions() {}
@@ -31,6 +31,12 @@ public final class PeerQuestions {
             LocalKnowledge.Doubt doubt) {
         if (view == null) {
             return false;
+        }
+        if (view.leader() != null
+                && view.leader().name().equals(self)
+                && view.sync() != null
+                && postgres.hasDied()) {
+            return true;
         }
         if (postgres.status() == null) {
             // A member without data, or with a backup, must learn whether others have some.

@@ -96,6 +96,8 @@ public enum RuleId {
     GATE_OPENS("C1080", "what clients will see is safe: letting them in"),
     SYNC_RESTARTS("C1090", "the synchronous leader's server has ended: starting it in place"),
 
+    SYNC_SERVER_DIED("C1095", "the synchronous leader's server has died: handing over"),
+
     // E7: there is no leader.
     RACE_WON_BY_RIGHT("E710", "no leader and nothing speaks against us: taking the lease"),
     RACE_PRIMARY_CONTINUES("E720", "no leader and we run as primary: taking the lease"),
@@ -108,6 +110,8 @@ public enum RuleId {
     RACE_STORE_DOUBTED("E772", "no leader, and the store knows less than this member: waiting"),
     LEADER_KEY_DOUBTED("E773", "a leader key of ours in a store that is older than our record"),
     CLUSTER_RECORDED("E774", "the store knows no cluster, but this member has been in one"),
+
+    RACE_LEFT_TO_OTHERS("E780", "this member has just handed over: the others go first"),
 
     // F8: another member leads.
     FOLLOWING("F810", "following the leader"),

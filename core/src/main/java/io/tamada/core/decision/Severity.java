@@ -43,6 +43,7 @@ public enum Severity {
                     LEADER_STORAGE_HANDS_OVER,
                     LEADER_STORAGE_ALONE,
                     SYNC_BLOCKED,
+                    SYNC_SERVER_DIED,
                     RACE_OUTDATED_PRIMARY,
                     RACE_CONSENT_ENDS,
                     RACE_STORE_DOUBTED,

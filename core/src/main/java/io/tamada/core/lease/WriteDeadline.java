@@ -13,6 +13,17 @@ public final class WriteDeadline {
 
     private final AtomicReference<@Nullable Term> term = new AtomicReference<>();
 
+    private final Runnable onChange;
+
+    /// @param onChange must not wait.
+    public WriteDeadline(Runnable onChange) {
+        this.onChange = onChange;
+    }
+
+    public WriteDeadline() {
+        this(() -> {});
+    }
+
     /// Moves the deadline forward. An answer that arrives late proves less than what is known
     /// already, so it changes nothing; only {@link #limit} moves a deadline back.
     public void extend(Monotonic mayWriteUntil, LeaseTiming timing) {
@@ -21,6 +32,7 @@ public final class WriteDeadline {
                         old != null && mayWriteUntil.isBefore(old.mayWriteUntil())
                                 ? new Term(old.mayWriteUntil(), timing)
                                 : new Term(mayWriteUntil, timing));
+        onChange.run();
     }
 
     /// Moves the deadline back, before the leader key is moved to a lease that runs out sooner:
@@ -32,11 +44,13 @@ public final class WriteDeadline {
                         old != null && mayWriteUntil.isBefore(old.mayWriteUntil())
                                 ? new Term(mayWriteUntil, timing)
                                 : old);
+        onChange.run();
     }
 
     /// Leadership is lost or was given up: nothing may be written from now on.
     public void revoke() {
         term.set(null);
+        onChange.run();
     }
 
     /// The current deadline, or null when this agent is not the leader.

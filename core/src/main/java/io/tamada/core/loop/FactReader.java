@@ -30,6 +30,9 @@ final class FactReader {
     /// a peer that is gone.
     private static final Duration PRIMARY_PEER_TIMEOUT = Duration.ofMillis(250);
 
+    /// A leader whose server has died starts it again, unless a successor answers sooner.
+    private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(500);
+
     private final HaLoop.Ports ports;
     private final Supplier<RunMode> runMode;
     private final WriteDeadline deadline;
@@ -117,7 +120,7 @@ final class FactReader {
                                 postgres,
                                 self.name(),
                                 records.doubt())
-                        ? ports.peers().ask(rivals.members(), peerTimeout(postgres))
+                        ? ports.peers().ask(rivals.members(), peerTimeout(postgres, lease))
                         : List.of();
         records.heard(peers);
         // A peer that is silent holds the answers up, and a leader whose time ends meanwhile may
@@ -191,7 +194,10 @@ final class FactReader {
         }
     }
 
-    private static Duration peerTimeout(LocalPostgres postgres) {
+    private static Duration peerTimeout(LocalPostgres postgres, LeaderLease lease) {
+        if (lease instanceof LeaderLease.Held && postgres.isDown()) {
+            return SUCCESSOR_TIMEOUT;
+        }
         return postgres.isPrimary() ? PRIMARY_PEER_TIMEOUT : PEER_TIMEOUT;
     }
 }

@@ -82,6 +82,13 @@ public record LocalPostgres(
         return process instanceof ServerProcess.Down;
     }
 
+    /// Whether the server has ended unasked, and nothing is being done about it yet.
+    public boolean hasDied() {
+        return process instanceof ServerProcess.Down(boolean crashed)
+                && crashed
+                && !(operation instanceof Operation.Running);
+    }
+
     public @Nullable ControlData control() {
         return directory instanceof DataDirectory.Ready(ControlData control, _, _, _, _)
                 ? control

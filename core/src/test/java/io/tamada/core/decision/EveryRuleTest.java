@@ -293,6 +293,8 @@ class EveryRuleTest {
                             .synchronous(settled("b", 5000));
             case SYNC_RESTARTS -> synchronous(SyncFacts.primary("b")).process(down());
 
+            case SYNC_SERVER_DIED -> HandOverRulesTest.died();
+            case RACE_LEFT_TO_OTHERS -> HandOverRulesTest.handedOver();
             case RACE_WON_BY_RIGHT -> Scene.leaderless();
             case RACE_PRIMARY_CONTINUES -> Scene.primaryWithoutLease();
             case RACE_NOT_OURS -> Scene.leaderless().tags(tags("nofailover", true));

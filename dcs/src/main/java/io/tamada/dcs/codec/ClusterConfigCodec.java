@@ -72,6 +72,7 @@ public final class ClusterConfigCodec {
                                 ours.positiveSeconds(
                                         "rejoin_patience", absent.rejoin().patience())))
                 .pooling(pooling(ours.section("pooling")))
+                .restartsInPlace(ours.truth("restart_in_place", absent.restartsInPlace()))
                 .postgres(postgres(json.get("postgresql"), warnings))
                 .json(value.text())
                 .build();

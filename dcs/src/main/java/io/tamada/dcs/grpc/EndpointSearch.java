@@ -28,6 +28,7 @@ final class EndpointSearch implements AutoCloseable {
 
     private static final Duration BEFORE_THE_FIRST_QUESTION = Duration.ofSeconds(1);
     private static final Duration AFTER_AN_ANSWER = Duration.ofSeconds(20);
+    private static final Duration MEMBERS_GOOD_FOR = Duration.ofSeconds(150);
     private static final Duration AFTER_NONE = Duration.ofSeconds(5);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
 
@@ -40,6 +41,8 @@ final class EndpointSearch implements AutoCloseable {
     private List<HostPort> ofDomain = List.of();
     private List<HostPort> ofMembers = List.of();
     private Protocol protocol;
+    private long listedInTerm = -1;
+    private long listedNanos;
     private boolean told;
     private boolean complained;
     private volatile boolean closed;
@@ -87,7 +90,7 @@ final class EndpointSearch implements AutoCloseable {
             try {
                 Thread.sleep(pause);
                 known = lookUp();
-                known &= askForMembers();
+                known &= !areMembersDue() || askForMembers();
             } catch (InterruptedException _) {
                 // Closed, or nobody's business: the loop finds out.
                 known = false;
@@ -129,6 +132,14 @@ final class EndpointSearch implements AutoCloseable {
         }
     }
 
+    /// An election or an endpoint in trouble may be a change of members.
+    private boolean areMembersDue() {
+        return endpoints.term() != listedInTerm
+                || !endpoints.unreachable().isEmpty()
+                || !endpoints.faults().isEmpty()
+                || System.nanoTime() - listedNanos > MEMBERS_GOOD_FOR.toNanos();
+    }
+
     private boolean askForMembers() {
         if (!settings.search().members()) {
             return true;
@@ -152,6 +163,9 @@ final class EndpointSearch implements AutoCloseable {
                     yield false;
                 }
                 ofMembers = clientAddresses(answer.getMembersList(), protocol);
+                listedNanos = System.nanoTime();
+                // A member that has not begun, or still learns, will have an address soon.
+                listedInTerm = ofMembers.size() < answer.getMembersCount() ? -1 : endpoints.term();
                 if (settings.endpoints().stream().noneMatch(HostPort::isLoopback)) {
                     // Of another machine: here somebody else may answer there.
                     ofMembers = ofMembers.stream().filter(a -> !a.isLoopback()).toList();

@@ -18,10 +18,10 @@ public final class EtcdWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdWatch.class);
 
-    /// How often the stream is asked for a sign of life.
+    /// How often the stream is asked for a sign of life while one is overdue.
     private static final Duration ASK_EVERY = Duration.ofSeconds(1);
 
-    /// A stream without a sign of life for so long is given up.
+    /// A stream that has not answered for so long is given up.
     private static final Duration SILENT_AT_MOST = Duration.ofSeconds(3);
 
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
@@ -35,6 +35,7 @@ public final class EtcdWatch implements AutoCloseable {
     private final Runnable wake;
     private final Thread thread;
     private volatile boolean closed;
+    private volatile Duration rest = Duration.ZERO;
 
     EtcdWatch(
             Endpoints endpoints,
@@ -52,6 +53,11 @@ public final class EtcdWatch implements AutoCloseable {
 
     void start() {
         thread.start();
+    }
+
+    /// How long a stream may be silent before it is asked for a sign of life.
+    public void askAfter(Duration silence) {
+        rest = silence;
     }
 
     private void run() {
@@ -94,16 +100,23 @@ public final class EtcdWatch implements AutoCloseable {
         WatchStream stream = new WatchStream(prefix, filter, wake);
         try {
             stream.open(endpoint.channel(), credentials.headers());
+
+            boolean asked = false;
             while (!stream.endsWithin(ASK_EVERY)) {
                 endpoints.refresh();
                 if (!endpoints.has(endpoint)) {
                     return true;
                 }
-                if (stream.silence().compareTo(SILENT_AT_MOST) > 0) {
+                Duration overdue =
+                        stream.wasConfirmed() ? stream.silence().minus(rest) : stream.silence();
+                if (overdue.compareTo(SILENT_AT_MOST) > 0 && asked) {
                     endpoints.silent(endpoint, "the watch is silent");
                     return stream.wasConfirmed();
                 }
-                stream.askForProgress();
+                asked = !overdue.isNegative();
+                if (asked) {
+                    stream.askForProgress();
+                }
             }
             gaveUp(endpoint, stream.failure(), stream.reason());
             return stream.wasConfirmed();

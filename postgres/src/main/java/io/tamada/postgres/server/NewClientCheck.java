@@ -58,10 +58,10 @@ final class NewClientCheck {
 
     /// Looks again and again. A server that does not answer those who are in is no matter of its
     /// door.
-    void watch(Duration interval, BooleanSupplier answers, BooleanSupplier closed) {
+    void watch(Supplier<Duration> interval, BooleanSupplier answers, BooleanSupplier closed) {
         try {
             while (!closed.getAsBoolean()) {
-                Thread.sleep(interval);
+                Thread.sleep(interval.get());
                 if (answers.getAsBoolean()) {
                     look();
                 } else {

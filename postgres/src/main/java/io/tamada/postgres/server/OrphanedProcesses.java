@@ -21,7 +21,7 @@ public final class OrphanedProcesses {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedProcesses.class);
 
-    private static final Duration PATIENCE = Duration.ofMillis(100);
+    private static final Duration PATIENCE = Duration.ofMillis(20);
     private static final Duration ROUND = Duration.ofMillis(5);
 
     private OrphanedProcesses() {}

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// happens, in both cases.
 public final class Postmaster {
 
-    private static final Duration WATCH_ROUND = Duration.ofSeconds(1);
+    private static final Duration WATCH_ROUND = Duration.ofSeconds(10);
 
     /// The program that becomes the server, in a session of its own.
     static final String LAUNCHER = "setsid";

@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ProbeBoard;
@@ -31,6 +32,14 @@ public final class ServerMonitor {
 
     static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration STARTING_INTERVAL = Duration.ofMillis(100);
+
+    /// With the time that an answer may take, still less than [ProbeBoard#FRESH].
+    private static final Duration RESTING_INTERVAL = Duration.ofSeconds(2);
+
+    private static final Duration DOOR_RESTING_INTERVAL = Duration.ofSeconds(5);
+
+    /// A cluster whose loop waits so long is in no hurry, once nothing has happened for as long.
+    private static final Duration CALM = Duration.ofSeconds(10);
 
     private final PostgresSettings settings;
     private final TimeSource time;
@@ -67,6 +76,8 @@ public final class ServerMonitor {
     private volatile Monotonic notAnsweringSince;
     private volatile WantedParameters wanted = WantedParameters.NOTHING;
     private volatile boolean closed;
+    private volatile boolean mayRest;
+    private volatile long newsNanos = System.nanoTime();
 
     private volatile BooleanSupplier isChanging = () -> false;
 
@@ -104,7 +115,12 @@ public final class ServerMonitor {
         Thread.ofPlatform()
                 .name("postgres-door")
                 .daemon()
-                .start(() -> door.watch(INTERVAL, () -> status != null, () -> closed));
+                .start(
+                        () ->
+                                door.watch(
+                                        () -> rests() ? DOOR_RESTING_INTERVAL : INTERVAL,
+                                        () -> status != null,
+                                        () -> closed));
     }
 
     public void close() {
@@ -130,6 +146,18 @@ public final class ServerMonitor {
         files.close();
     }
 
+    /// Synchronous replication has to follow its standbys closely.
+    public void paceFor(ClusterConfig config) {
+        mayRest = config.loopWait().compareTo(CALM) >= 0 && !config.synchronous().isOn();
+    }
+
+    private boolean rests() {
+        return mayRest
+                && status != null
+                && door.shutSince() == null
+                && System.nanoTime() - newsNanos > CALM.toNanos();
+    }
+
     /// Asks now.
     public void poke() {
         pace.poke();
@@ -151,7 +179,9 @@ public final class ServerMonitor {
         boolean starting = postmaster != null && status == null && !stopping && !refuses;
         Duration elapsed = Duration.ofNanos(System.nanoTime() - beganNanos);
         try {
-            pace.await(starting ? STARTING_INTERVAL : INTERVAL, starting ? Duration.ZERO : elapsed);
+            pace.await(
+                    starting ? STARTING_INTERVAL : rests() ? RESTING_INTERVAL : INTERVAL,
+                    starting ? Duration.ZERO : elapsed);
         } catch (InterruptedException _) {
             closed = true;
         }
@@ -199,6 +229,7 @@ public final class ServerMonitor {
         files.look(() -> directory.refresh(freshness), directory.latest());
         publish(askedAt);
         if (isNews(before, status) || (shutOut && !wasShutOut)) {
+            newsNanos = System.nanoTime();
             wake.run();
         }
     }
