@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /// Both are asked at the same `host`, which is a name or an address without port or brackets.
 ///
 /// @param poolerPort of its read-write pooler, where there is pooling; the next is the read-only
-// one.
+///     one.
 public record ProxyMember(
         String name, String host, int postgresPort, int restPort, int poolerPort) {
 

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /// @param lookedUp host names that are looked up again and again, with the name servers of
 ///     `/etc/resolv.conf`; all others once, when HAProxy starts
 /// @param pooledPort leads to the read-write poolers, the next one to the read-only ones; zero for
-// none
+///     none
 @RecordBuilder
 public record ProxySettings(
         Listen listen,

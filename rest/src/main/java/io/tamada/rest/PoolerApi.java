@@ -42,7 +42,6 @@ public interface PoolerApi {
     @Nullable ObjectNode step(ObjectNode request);
 
     /// What clients have noticed of a planned stop of this member's server, as lines to append to
-    // an
-    /// answer. It waits until they go on. Empty where no pooler was paused within this time.
+    /// an answer. It waits until they go on. Empty where no pooler was paused within this time.
     String story(Member stopped, Duration within);
 }

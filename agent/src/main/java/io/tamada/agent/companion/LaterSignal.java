@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /// A signal that is sent when its time is over, or when this process dies before that. A shell
-// keeps
-/// the time, so that it comes also while this process hangs.
+/// keeps the time, so that it comes also while this process hangs.
 public final class LaterSignal {
 
     /// `cat` reads a pipe from this process. A terminal's signals are meant for this process alone.

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 /// @param rest one for each node that there may ever be
 /// @param postgres likewise
 /// @param pooled where HAProxy leads to the poolers; it takes the next port too, as each of
-// `poolers` does
+///     `poolers` does
 /// @param notices one sentence for each port that had to move
 record DemoPorts(
         int write,

@@ -19,11 +19,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes each [Cause] into the journal when it begins. What needs a look at processes or a
-// question
-/// to others has a thread of its own.
+/// question to others has a thread of its own.
 public final class Incidents {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Incidents.class);
 
     /// A sleep that ends later by as much again was no sleep.
     private static final Duration PULSE = Duration.ofSeconds(1);
@@ -40,6 +43,7 @@ public final class Incidents {
     private volatile @Nullable Snapshot last;
     private Set<Cause> symptoms = Set.of();
     private int slowReadings;
+    private long term;
 
     public Incidents(Consumer<Event> journal, TimeSource clock, WebQuestions members) {
         this.journal = journal;
@@ -118,25 +122,33 @@ public final class Incidents {
     }
 
     private void look(EtcdConnection etcd, InstanceProcesses processes) {
-        long term = 0;
+
         for (long pulse = 1; sleeps(); pulse++) {
             Snapshot turn = last;
-            if (turn == null) {
-                continue;
-            }
-            whoseSilence(turn);
-            if (pulse % turn.timing().ttl().toSeconds() == 0) {
-                stands(Cause.PROCESS_STOPPED, processes.stopped());
-            }
-            // One member is enough to watch etcd.
-            if (turn.lease() instanceof LeaderLease.Held) {
-                stands(Cause.ETCD_MEMBER_DOWN, etcd.unreachable());
-                if (term != 0 && etcd.raftTerm() > term) {
-                    note(Cause.ETCD_ELECTION, "it is in term " + etcd.raftTerm());
+            try {
+                if (turn != null) {
+                    look(turn, pulse, etcd, processes);
                 }
+            } catch (RuntimeException bug) {
+                // A thread that dies ends the agent, and causes are not worth that.
+                LOG.debug("a look for causes has failed", bug);
             }
-            term = etcd.raftTerm();
         }
+    }
+
+    private void look(Snapshot turn, long pulse, EtcdConnection etcd, InstanceProcesses processes) {
+        whoseSilence(turn);
+        if (pulse % turn.timing().ttl().toSeconds() == 0) {
+            stands(Cause.PROCESS_STOPPED, processes.stopped());
+        }
+        // One member is enough to watch etcd.
+        if (turn.lease() instanceof LeaderLease.Held) {
+            stands(Cause.ETCD_MEMBER_DOWN, etcd.unreachable());
+            if (term != 0 && etcd.raftTerm() > term) {
+                note(Cause.ETCD_ELECTION, "it is in term " + etcd.raftTerm());
+            }
+        }
+        term = etcd.raftTerm();
     }
 
     private boolean sleeps() {

@@ -74,9 +74,8 @@ public final class Journal implements AutoCloseable {
     /// Whether the last agent has not come to note its end. To be asked before anything is added.
     public boolean isBrokenOff() {
         List<String> last = latest(1);
-        return !last.isEmpty()
-                && parsed(last.getFirst()) instanceof JsonNode line
-                && !line.path("what").asText().equals("ended");
+        JsonNode line = last.isEmpty() ? null : parsed(last.getFirst());
+        return line != null && !line.path("what").asText().equals("ended");
     }
 
     private static @Nullable JsonNode parsed(String line) {

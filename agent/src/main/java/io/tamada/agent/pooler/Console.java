@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /// PgBouncer's console over its Unix socket, where the user that it runs as needs no password. The
-// JDBC
-/// driver cannot log in there. Each command has a connection of its own.
+/// JDBC driver cannot log in there. Each command has a connection of its own.
 record Console(Path socket) {
 
     private static final int PROTOCOL = 3 << 16;
@@ -29,8 +28,7 @@ record Console(Path socket) {
     }
 
     /// Awaits no answer: that of PAUSE may never come, and its refusal, or that of RESUME, only
-    // says that
-    /// there is nothing to do.
+    /// says that there is nothing to do.
     void tell(String command) throws IOException {
         var _ = run(command, false);
     }

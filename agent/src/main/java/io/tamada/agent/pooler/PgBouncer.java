@@ -55,8 +55,8 @@ final class PgBouncer implements CompanionProgram {
     }
 
     boolean pointsAt(Upstream server) throws IOException {
-        return DurableFiles.readOrNull(ini) instanceof String text
-                && text.contains(PoolerConfig.pointingAt(server));
+        String text = DurableFiles.readOrNull(ini);
+        return text != null && text.contains(PoolerConfig.pointingAt(server));
     }
 
     /// Starts it, or lets it read what has changed.
@@ -128,8 +128,8 @@ final class PgBouncer implements CompanionProgram {
     }
 
     /// Ends the transactions that still wait for a former server: a dead machine closes no
-    // connection.
-    /// Releases before 1.24 can only end all clients of a database. It must not be paused.
+    /// connection. Releases before 1.24 can only end all clients of a database. It must not be
+    /// paused.
     void dropFormerServer() throws IOException {
         Set<@Nullable String> stuck = new HashSet<>();
         show("SERVERS").stream()

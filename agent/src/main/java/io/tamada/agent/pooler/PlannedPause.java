@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Pauses the poolers of all members before this member's server is stopped, and tells afterwards
-// what
-/// their clients have noticed.
+/// what their clients have noticed.
 public final class PlannedPause implements Poolers {
 
     private static final Logger LOG = LoggerFactory.getLogger(PlannedPause.class);
@@ -89,7 +88,7 @@ public final class PlannedPause implements Poolers {
     }
 
     /// Of the pause that was asked for within this time, once it has ended; empty when there was
-    // none.
+    /// none.
     String story(Duration within) {
         Attempt last = attempt;
         return last == null || last.occasion.plus(within).plus(ANSWERS_WITHIN).isBefore(clock.now())
@@ -129,18 +128,23 @@ public final class PlannedPause implements Poolers {
         }
 
         private String tell() {
-            if (leads
-                    && server.transactionsOlderThan(budget) instanceof List<String> old
-                    && !old.isEmpty()) {
+            List<String> old = leads ? server.transactionsOlderThan(budget) : List.of();
+            if (!old.isEmpty()) {
                 return refuse(old);
             }
+            // A member that is silent, or slow with its first command, must not make the pause
+            // longer.
+            List<Member> there =
+                    List.copyOf(
+                            peers.ask(members, step("check"), ANSWERS_WITHIN.multipliedBy(2))
+                                    .keySet());
             ended("preparation");
             Map<Member, JsonNode> paused =
-                    peers.ask(members, step("pause"), budget.plus(ANSWERS_WITHIN));
+                    peers.ask(there, step("pause"), budget.plus(ANSWERS_WITHIN));
             boolean drained =
                     paused.values().stream().allMatch(said -> said.path("drained").asBoolean());
             if (leads && !drained) {
-                var _ = peers.ask(members, step("resume"), ANSWERS_WITHIN);
+                var _ = peers.ask(there, step("resume"), ANSWERS_WITHIN);
                 return refuse(server.transactionsOlderThan(budget));
             }
             ended("pause");
@@ -171,7 +175,7 @@ public final class PlannedPause implements Poolers {
                     !leads
                             ? "moving readers"
                             : phases.containsKey("election") ? "promotion" : "start");
-            return "%d pooled clients waited for up to %d ms. Phases in ms: %s."
+            return "Pooled clients that waited: %d, for up to %d ms. Phases in ms: %s."
                     .formatted(
                             waits.stream().mapToLong(said -> said.path("clients").asLong()).sum(),
                             waits.stream()

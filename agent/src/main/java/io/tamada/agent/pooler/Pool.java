@@ -20,8 +20,7 @@ import org.slf4j.LoggerFactory;
 /// Keeps one PgBouncer pointed at the right server, and paused while that one takes no clients.
 ///
 /// A planned pause only begins this early. Nobody has to end it: the stop of the server turns it
-// into
-/// the pause of any outage, which lasts until a server has let the agent in.
+/// into the pause of any outage, which lasts until a server has let the agent in.
 final class Pool {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
@@ -161,7 +160,8 @@ final class Pool {
         if (watch == null || target == null) {
             return "it has no server to point at";
         }
-        return watch.trouble() instanceof String trouble ? target.member() + ": " + trouble : null;
+        String trouble = watch.trouble();
+        return trouble != null ? target.member() + ": " + trouble : null;
     }
 
     private void pause(Duration limit) throws IOException {

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 record PoolTarget(MemberName member, Upstream server, boolean primary) {
 
     /// Writers go to the leader. Readers go to this node's own standby, or else to another, or else
-    // to
-    /// the leader.
+    /// to the leader.
     ///
     /// @param shunned members that take no readers just now, whatever they have published.
     /// @return null when there is nobody.

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /// Sends `POST /pooler` to members, all at once.
@@ -28,9 +29,10 @@ public record PoolerPeers(WebQuestions web, Supplier<RestSettings> rest) {
         Map<Member, JsonNode> answers = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
             if (said.get(i) instanceof WebQuestions.Outcome.Said(int status, String body)
-                    && status == 200
-                    && Body.parse(body) instanceof JsonNode json) {
-                answers.put(members.get(i), json);
+                    && status == 200) {
+                answers.put(
+                        members.get(i),
+                        Objects.requireNonNullElseGet(Body.parse(body), Body::empty));
             }
         }
         return answers;

@@ -33,6 +33,7 @@ public record PoolerRequests(
         String member = request.path("member").asText();
         ObjectNode done =
                 switch (request.path("step").asText()) {
+                    case "check" -> Body.empty();
                     case "pause" -> Body.empty().put("drained", pause(member));
                     case "resume" -> {
                         poolers.pools().forEach(pool -> pool.callOff(member));

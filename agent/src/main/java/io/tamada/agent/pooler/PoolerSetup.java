@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// Finds out what the poolers are to be configured with, and on the leader provides their role. It
 /// asks the local server, so it has a thread of its own: poolers go on while that one hangs or is
-// down.
+/// down.
 final class PoolerSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
@@ -82,6 +82,8 @@ final class PoolerSetup {
             if (!trouble.equals(before)) {
                 LOG.info("pooling: {}", trouble);
             }
+        } catch (RuntimeException bug) {
+            LOG.error("setting the poolers up has failed, which is a bug; going on", bug);
         }
     }
 

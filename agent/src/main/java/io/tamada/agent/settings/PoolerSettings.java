@@ -3,8 +3,7 @@ package io.tamada.agent.settings;
 import org.jspecify.annotations.Nullable;
 
 /// `tamada.pooler` in the file: what differs from node to node. The dynamic configuration says
-// whether
-/// there is pooling.
+/// whether there is pooling.
 ///
 /// @param port for reading and writing; the next one is for reading only.
 /// @param program null for the one that is installed.

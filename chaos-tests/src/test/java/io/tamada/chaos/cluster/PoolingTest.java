@@ -100,9 +100,9 @@ class PoolingTest {
         }
         assertThat(cluster.switchOver(whole()).body())
                 .contains("Successfully")
-                .containsPattern("[1-6] pooled clients waited .* pause \\d+, stop \\d+");
+                .containsPattern("that waited: [1-9], .* pause \\d+, stop \\d+");
         assertThat(restart(whole()).body())
-                .contains("restarted successfully", "pooled clients waited");
+                .contains("restarted successfully", "Pooled clients that waited");
         assertThat(restart(cluster.others(whole()).getFirst()).status()).isEqualTo(200);
         clients.awaitAll(PATIENCE);
         assertThat(clients.takeFailures()).isEmpty();

@@ -160,7 +160,8 @@ public final class PoolingCommand extends ControlCommand {
         List<List<Object>> rows = new ArrayList<>();
         StringJoiner troubles = new StringJoiner("\n");
         for (MemberPooler pooler : poolers) {
-            if (pooler.status() instanceof PoolStatus status) {
+            PoolStatus status = pooler.status();
+            if (status != null) {
                 rows.add(
                         List.of(
                                 pooler.member().name().value(),

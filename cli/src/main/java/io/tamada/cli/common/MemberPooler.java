@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// One pooler of a member, as its agent tells it.
 ///
 /// @param status null where the agent does not answer, or runs no poolers: a Patroni, an older
-// Tamada.
+///     Tamada.
 public record MemberPooler(Member member, PoolerApi.Access access, @Nullable PoolStatus status) {
 
     public static List<MemberPooler> ask(MemberApi api, List<Member> members) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 /// `tamada.pooling` of the dynamic configuration. The sizes are those of one PgBouncer.
 ///
 /// @param pauseBudget how long transactions may take to end before a planned stop; zero for no
-// pause.
+///     pause.
 @RecordBuilder
 public record PoolingSettings(
         boolean enabled, Mode mode, int poolSize, int maxClients, int reserve, Duration pauseBudget)

@@ -82,10 +82,10 @@ public record LocalPostgres(
         return process instanceof ServerProcess.Down;
     }
 
-    /// Whether the server has ended unasked, and nothing is being done about it yet.
+    /// Whether the server was killed, and nothing is being done about it yet.
     public boolean hasDied() {
-        return process instanceof ServerProcess.Down(boolean crashed)
-                && crashed
+        return process instanceof ServerProcess.Down(_, boolean killed)
+                && killed
                 && !(operation instanceof Operation.Running);
     }
 

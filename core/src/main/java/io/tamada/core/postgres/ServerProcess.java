@@ -9,7 +9,12 @@ public sealed interface ServerProcess {
     /// No postmaster, and no orphan of one, is left.
     ///
     /// @param crashed whether it has ended though nobody asked it to.
-    record Down(boolean crashed) implements ServerProcess {
+    /// @param killed whether it has left its lock file, too. One that somebody has stopped has not,
+    ///     and may be started again by the same hand at any moment.
+    record Down(boolean crashed, boolean killed) implements ServerProcess {
+        public Down(boolean crashed) {
+            this(crashed, crashed);
+        }
 
         public Down() {
             this(false);
@@ -64,7 +69,7 @@ public sealed interface ServerProcess {
             case NotAnswering silent when silent.refuses() -> MemberState.RUNNING;
             case NotAnswering silent ->
                     silent.stopping() ? MemberState.STOPPING : MemberState.STARTING;
-            case Down(boolean crashed) -> crashed ? MemberState.CRASHED : MemberState.STOPPED;
+            case Down(boolean crashed, _) -> crashed ? MemberState.CRASHED : MemberState.STOPPED;
         };
     }
 }

@@ -72,7 +72,7 @@ class HandOverRulesTest {
                         List.of(
                                 died().process(new ServerProcess.NotAnswering(Facts.NOW, true))
                                         .observation(),
-                                died().process(Facts.down()).observation(),
+                                died().process(new ServerProcess.Down(true, false)).observation(),
                                 died().sync(SyncState.leaderOnly(A)).observation(),
                                 died().sync(null).observation(),
                                 died().peers(new PeerReport.Unreachable(B, "late")).observation(),

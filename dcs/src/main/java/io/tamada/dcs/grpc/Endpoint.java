@@ -56,7 +56,7 @@ final class Endpoint {
     }
 
     /// Whether the last attempt to connect has failed. It begins the next one, and sends no
-    // request.
+    /// request.
     synchronized boolean isUnreachable() {
         ConnectivityState state =
                 channel == null ? ConnectivityState.IDLE : channel.getState(false);

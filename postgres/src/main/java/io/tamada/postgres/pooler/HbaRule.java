@@ -16,8 +16,8 @@ public record HbaRule(
     private static final List<String> EVERYWHERE = List.of("0.0.0.0/0", "::/0");
 
     /// The server sees only the pooler's address, so the pooler has to apply this rule to its
-    // clients.
-    /// It never lets more in: what PgBouncer cannot match admits nobody, or rejects everybody.
+    /// clients. It never lets more in: what PgBouncer cannot match admits nobody, or rejects
+    /// everybody.
     public List<String> forPgBouncer() {
         if (type.equals("local") || type.equals("hostgssenc") || database.equals("replication")) {
             return List.of();

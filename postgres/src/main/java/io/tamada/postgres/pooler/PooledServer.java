@@ -75,7 +75,7 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
     }
 
     /// Whose transactions are older than this, the oldest first; none when the server does not
-    // tell.
+    /// tell.
     public List<String> transactionsOlderThan(Duration age) {
         try (Connection session = session(null)) {
             return rows(

@@ -20,8 +20,7 @@ public final class PoolerRole {
     public static final String LOOK_UP = "SELECT * FROM pg_catalog.tamada_pooler_login($1)";
 
     /// No owner of a database can put another function in its place in `pg_catalog`, and no dump
-    // has
-    /// it. A GRANT would be dumped, so the function checks its caller itself.
+    /// has it. A GRANT would be dumped, so the function checks its caller itself.
     private static final String FUNCTION =
             """
         CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_login(text) RETURNS TABLE (usename text, passwd text)

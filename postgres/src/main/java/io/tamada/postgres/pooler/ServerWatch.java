@@ -84,6 +84,9 @@ public final class ServerWatch implements AutoCloseable {
                                 ? null
                                 : String.valueOf(failure.getMessage()));
                 pause(40);
+            } catch (RuntimeException ofDriver) {
+                tell(ofDriver.toString());
+                pause(40);
             }
         }
     }

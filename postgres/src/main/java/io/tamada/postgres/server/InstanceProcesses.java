@@ -158,15 +158,17 @@ public final class InstanceProcesses {
     public List<String> stopped() {
         try {
             return find().stream()
-                    .filter(
-                            pid ->
-                                    stat(pid) instanceof String stat
-                                            && field(stat, 3).equalsIgnoreCase("T"))
+                    .filter(InstanceProcesses::isStopped)
                     .map(pid -> pid == postmasterPid ? pid + " (the postmaster)" : pid.toString())
                     .toList();
         } catch (IllegalStateException | UncheckedIOException unknown) {
             return List.of();
         }
+    }
+
+    private static boolean isStopped(long pid) {
+        String stat = stat(pid);
+        return stat != null && field(stat, 3).equalsIgnoreCase("T");
     }
 
     /// The postmaster as the kernel knows it, for when somebody has removed its lock file; zero

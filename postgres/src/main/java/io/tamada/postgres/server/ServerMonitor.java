@@ -61,6 +61,7 @@ public final class ServerMonitor {
     private volatile @Nullable ServerStatus status;
     private volatile boolean stopping;
     private volatile boolean crashed;
+    private volatile boolean lockLeft;
 
     /// What a primary has said last, which the same postmaster remains: one that lets nobody in is
     /// none that is gone.
@@ -347,6 +348,7 @@ public final class ServerMonitor {
         }
         try {
             endOrphans();
+            lockLeft = crashed && hasLeftLock(gone);
             directory.refreshWithin(Freshness.EXACT, DirectoryWatch.PATIENCE);
         } catch (RuntimeException bug) {
             LOG.error("What the postmaster has left behind could not be looked at", bug);
@@ -361,6 +363,18 @@ public final class ServerMonitor {
         publish(time.now());
         poke();
         wake.run();
+    }
+
+    private boolean hasLeftLock(Postmaster gone) {
+        PatientFiles disk = new PatientFiles();
+        try {
+            return disk.look(
+                    () -> PostmasterPid.holder(settings.dataDirectory()) == gone.pid(), false);
+        } catch (IOException unreadable) {
+            return false;
+        } finally {
+            disk.close();
+        }
     }
 
     private void endOrphans() {
@@ -413,7 +427,7 @@ public final class ServerMonitor {
         ServerStatus known = status;
         boolean stops = stopping;
         if (postmaster == null && !orphansLeft) {
-            return new ServerProcess.Down(crashed);
+            return new ServerProcess.Down(crashed, crashed && lockLeft);
         }
         boolean alive = !stops && !orphansLeft;
         if (known != null

@@ -161,15 +161,7 @@ public final class ControlApi {
             case "POST /ui/login" -> Reply.json(200, "{}");
             case "POST /ui/inspect" -> Reply.json(200, ports.page().inspection().get());
             case "POST /ui/forward" -> withBody(request, b -> ports.page().forward(request, b));
-            case "POST /pooler" ->
-                    withBody(
-                            request,
-                            b ->
-                                    ports.poolers().step(b) instanceof ObjectNode done
-                                            ? Reply.json(200, done.toString())
-                                            : Reply.sentence(
-                                                    400,
-                                                    "step: expected pause, resume, await or story"));
+            case "POST /pooler" -> withBody(request, this::poolerStep);
             case "POST /switchover" ->
                     withBody(
                             request, b -> leaders.post(LeaderRequests.Action.SWITCHOVER, b, now()));
@@ -189,6 +181,13 @@ public final class ControlApi {
             }
             default -> Reply.sentence(404, "there is nothing at " + request.path());
         };
+    }
+
+    private Reply poolerStep(ObjectNode body) {
+        ObjectNode done = ports.poolers().step(body);
+        return done == null
+                ? Reply.sentence(400, "step: expected check, pause, resume, await or story")
+                : Reply.json(200, done.toString());
     }
 
     private static Instant now() {

@@ -254,7 +254,7 @@ final class LeaderRequests {
         LeaderKey before = view.leader();
         Reply reply = result(wanted, before == null ? null : before.name().value(), config);
         Member stopped = view.leaderMember();
-        return stopped == null
+        return stopped == null || wanted.action() == Action.FAILOVER
                 ? reply
                 : reply.followedBy(
                         ports.poolers()
