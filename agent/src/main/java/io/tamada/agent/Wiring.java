@@ -22,6 +22,7 @@ import io.tamada.agent.run.UncaughtFailure;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.RuleId;
+import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -47,6 +48,8 @@ import io.tamada.rest.peer.WebQuestions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +67,9 @@ import org.slf4j.LoggerFactory;
 public final class Wiring {
 
     private static final Logger LOG = LoggerFactory.getLogger(Wiring.class);
+
+    private static final Set<RuleId> WANT_FRESH_STATUS =
+            EnumSet.of(RuleId.LEADER_NOT_READY, RuleId.GATE_SHUT);
 
     private static final int REFUSED = 1;
     private static final int BAD_CONFIGURATION = 2;
@@ -357,6 +363,13 @@ public final class Wiring {
     /// After every turn of the loop.
     private void observed(Snapshot snapshot) {
         shared.wakeDeadman();
+        // The next turn may hold a race, or waits for the server: an answer of a second ago would
+        // cost it
+        // another turn.
+        if (snapshot.lease() instanceof LeaderLease.Vacant
+                || WANT_FRESH_STATUS.contains(snapshot.decision().rule())) {
+            shared.probe.demand();
+        }
         poolers.observed(snapshot);
         pause.observed(snapshot);
         journal.observed(snapshot);

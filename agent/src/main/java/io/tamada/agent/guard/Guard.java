@@ -43,6 +43,7 @@ public final class Guard implements AutoCloseable {
     static final Duration CONFIRM_WITHIN = Duration.ofMillis(300);
 
     private static final Duration ASK_EVERY = Duration.ofSeconds(1);
+    private static final Duration ASK_DISARMED_EVERY = Duration.ofSeconds(5);
     private static final Duration ANSWER_ROUND = Duration.ofMillis(50);
 
     /// Rounds without an answer, not a time: after a pause of the whole machine the clock has
@@ -309,7 +310,9 @@ public final class Guard implements AutoCloseable {
             }
             tellStrike(reply, false);
             if (desk.open() == null) {
-                Reply _ = to.receive(ASK_EVERY);
+                Reply _ =
+                        to.receive(
+                                reply.state() == State.DISARMED ? ASK_DISARMED_EVERY : ASK_EVERY);
             }
         }
     }

@@ -49,17 +49,18 @@ final class Machines implements AfterEachCallback {
         client.await(
                 psql + " -c 'DROP TABLE IF EXISTS beats; CREATE TABLE beats (at timestamptz)'",
                 "CREATE TABLE");
+        String errors = client.run("mktemp").strip();
         client.runInBackground(
                 "root",
                 "sh",
                 "-c",
                 "printf %s 'INSERT INTO beats VALUES (now()) \\watch 0.02' | "
                         + psql
-                        + " >/dev/null 2>/tmp/writer; echo ended >>/tmp/writer");
+                        + " >/dev/null 2>%1$s; echo ended >>%1$s".formatted(errors));
         String writes = psql + " -Atc \"SELECT max(at) > now() - interval '0.5 s' FROM beats\"";
         client.await(writes, "^t");
         change.run();
-        assertThat(client.run("cat /tmp/writer")).as(client::log).isEmpty();
+        assertThat(client.run("cat " + errors)).as(client::log).isEmpty();
         client.await(writes, "^t");
     }
 

@@ -23,7 +23,7 @@ class PackagesTest {
 
     @Test
     void threeMachinesAreSetUpUpgradedKilledAndPurged() {
-        List<BareMachine> all = machines.boot(3, Machines.USUAL);
+        List<BareMachine> all = machines.boot(3, Machines.USUAL + " pgbouncer");
         BareMachine first = all.getFirst();
         BareMachine last = all.getLast();
         String line = "tamada setup --cluster shop --superuser-password chosen";
@@ -37,18 +37,34 @@ class PackagesTest {
                                 "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl"))
                 .isEqualTo("2");
 
+        assertThat(first.peek("tamada pooling on")).contains("port 6432 is not free");
+        all.forEach(machine -> machine.run("systemctl disable --now pgbouncer"));
+        first.sql("CREATE ROLE app LOGIN PASSWORD 'app'");
+        first.sql("CREATE DATABASE app OWNER app");
+        first.await("tamada pooling", "(serving.*){6}");
         String authority = "/var/lib/postgresql/tamada/shop.tamada/node/tls/authority.pem";
         last.run(
-                "tamada haproxy-config --from https://localhost:8008 --ca-file %s --check-plain --write-port 5000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
+                "tamada haproxy-config --from https://localhost:8008 --ca-file %s --check-plain --write-port 5000 --pooling 6000 >/etc/haproxy/haproxy.cfg && systemctl restart haproxy"
                         .formatted(authority));
         String psql =
                 "psql 'host=localhost port=5000 user=postgres password=chosen sslmode=verify-full sslrootcert=%s'"
                         .formatted(authority);
-        Machines.underWriter(last, psql, () -> all.reversed().forEach(this::upgrade));
+        String pooled =
+                psql.replace("5000 user=postgres password=chosen", "6000 user=app password=app");
+        Machines.underWriter(
+                last,
+                pooled,
+                () -> {
+                    assertThat(first.run("tamada restart shop db1 --force"))
+                            .contains("that waited: 1,");
+                    first.await("tamada list", Machines.TWO_STREAM);
+                    Machines.underWriter(last, psql, () -> all.reversed().forEach(this::upgrade));
+                });
         assertThat(first.run("tamada show-config")).contains("ttl: 5\n", "retry_timeout: 2\n");
 
         first.powerOff();
         last.await(psql + " -c 'INSERT INTO beats VALUES (now())'", "INSERT 0 1");
+        last.await(pooled + " -c 'INSERT INTO beats VALUES (now())'", "INSERT 0 1");
         first.powerOn();
         first.await("tamada list", Machines.TWO_STREAM);
         first.await("tamada doctor", "^(OK [^\n]*\n)+$");

@@ -2,6 +2,8 @@ package io.tamada.dcs.grpc;
 
 import io.tamada.dcs.kv.Bytes;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -102,7 +104,10 @@ public final class EtcdWatch implements AutoCloseable {
             stream.open(endpoint.channel(), credentials.headers());
 
             boolean asked = false;
-            while (!stream.endsWithin(ASK_EVERY)) {
+            while (!stream.endsWithin(
+                    asked || !stream.wasConfirmed()
+                            ? ASK_EVERY
+                            : Collections.max(List.of(ASK_EVERY, rest.minus(stream.silence()))))) {
                 endpoints.refresh();
                 if (!endpoints.has(endpoint)) {
                     return true;

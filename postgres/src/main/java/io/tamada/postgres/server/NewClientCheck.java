@@ -7,6 +7,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +40,7 @@ final class NewClientCheck {
     /// The columns of [#SOCKETS], and what a listening socket has there.
     private static final int LOCAL_ADDRESS = 1;
 
+    private static final int LINE_BYTES = 150;
     private static final int STATE = 3;
     private static final int QUEUES = 4;
     private static final String LISTENS = "0A";
@@ -110,7 +113,14 @@ final class NewClientCheck {
     }
 
     private static boolean isAnybodyWaiting(Path file, int port) {
-        try (BufferedReader lines = Files.newBufferedReader(file)) {
+        // For a larger piece the kernel would go through its whole table of connections.
+        try (BufferedReader lines =
+                new BufferedReader(
+                        Channels.newReader(
+                                Files.newByteChannel(file),
+                                StandardCharsets.US_ASCII.newDecoder(),
+                                LINE_BYTES),
+                        LINE_BYTES)) {
             var _ = lines.readLine();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] fields = line.strip().split("\\s+", QUEUES + 2);
