@@ -9,11 +9,11 @@ public final class LaterSignal {
 
     /// `cat` reads a pipe from this process. A terminal's signals are meant for this process alone.
     private static final String SCRIPT =
-            "trap '' INT HUP; timeout \"$1\" cat; kill -s \"$2\" \"$3\"";
+            "trap '' INT HUP; timeout \"$1\" cat; for s in $2; do kill -s $s \"$3\"; done";
 
     private LaterSignal() {}
 
-    /// @param signal its name without SIG.
+    /// @param signal its name without SIG, or several with blanks between them.
     /// @return what calls it off.
     public static Runnable arm(long pid, String signal, Duration after) throws IOException {
         ProcessBuilder builder =

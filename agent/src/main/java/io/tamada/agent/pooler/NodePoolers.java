@@ -180,7 +180,7 @@ public final class NodePoolers {
 
         private PoolStatus step(Snapshot now) throws IOException, InterruptedException {
             if (!adopted) {
-                bouncer.companion().start();
+                bouncer.adopt();
                 adopted = true;
             }
             if (!now.config().pooling().enabled()) {

@@ -6,6 +6,7 @@ import io.tamada.agent.companion.CompanionProgram;
 import io.tamada.agent.companion.LaterSignal;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.files.DurableFiles;
+import io.tamada.postgres.os.PosixKill;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// One PgBouncer process: its files, and the commands that it is given.
 final class PgBouncer implements CompanionProgram {
 
-    private static final Duration LOGINS_END = Duration.ofMillis(200);
+    private static final Duration LOGINS_END = Duration.ofMillis(500);
     private static final Duration STOPS_WITHIN = Duration.ofSeconds(5);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
 
@@ -36,6 +37,7 @@ final class PgBouncer implements CompanionProgram {
     private final Companion companion;
     private volatile @Nullable PoolerConfig config;
     private @Nullable Runnable expiry;
+    private long expiryNanos;
     private boolean reloadDue;
 
     PgBouncer(Path directory, int port) {
@@ -44,6 +46,15 @@ final class PgBouncer implements CompanionProgram {
         this.port = port;
         this.console = new Console(directory.resolveSibling(".s.PGSQL." + port));
         this.companion = new Companion(this, directory.resolve("pgbouncer.log"));
+    }
+
+    /// Takes up the process of an earlier agent, which may have left it paused.
+    void adopt() throws IOException {
+        companion.start();
+        CompanionProcess process = companion.process();
+        if (process != null) {
+            var _ = PosixKill.signal(process.pid(), PosixKill.SIGUSR2);
+        }
     }
 
     Companion companion() {
@@ -74,7 +85,9 @@ final class PgBouncer implements CompanionProgram {
                                 server,
                                 guard));
         if (reloadDue && companion.isRunning()) {
-            awaitLogins();
+            if (expiry == null) {
+                finishLogins();
+            }
             var _ = console.ask("RELOAD");
         }
         reloadDue = false;
@@ -82,16 +95,34 @@ final class PgBouncer implements CompanionProgram {
     }
 
     /// New transactions wait, for this time at most, whatever becomes of the agent.
-    void pause(Duration limit) throws IOException {
+    ///
+    /// @param serverLives whether logins that are under way can still succeed.
+    void pause(Duration limit, boolean serverLives) throws IOException {
         CompanionProcess process = companion.process();
-        if (process != null) {
-            expireBy(LaterSignal.arm(process.pid(), "USR2", limit));
+        if (process == null || config == null) {
+            return;
+        }
+        boolean paused = expiry != null && System.nanoTime() - expiryNanos < 0;
+        // Every moment counts after a death: the clients that come meanwhile fail.
+        if (!paused && !serverLives) {
             console.tell("PAUSE");
+        }
+        expiryNanos = System.nanoTime() + limit.toNanos();
+        // SIGHUP takes back what was SET, and SIGUSR2 resumes.
+        expireBy(LaterSignal.arm(process.pid(), "HUP USR2", limit));
+        if (paused || !serverLives) {
+            return;
+        }
+        try {
+            finishLogins();
+            console.tell("PAUSE");
+        } finally {
+            console.tell("SET default_pool_size = " + config.settings().poolSize());
         }
     }
 
     void resume() throws IOException {
-        if (companion.isRunning()) {
+        if (expiry != null && companion.isRunning()) {
             console.tell("RESUME");
         }
         expireBy(null);
@@ -106,7 +137,9 @@ final class PgBouncer implements CompanionProgram {
 
     /// PgBouncer takes a login that a pause or a reload breaks off for a failed one, and turns
     /// clients away until the next succeeds.
-    void awaitLogins() throws IOException {
+    /// So pools that have a connection begin no further one.
+    private void finishLogins() throws IOException {
+        var _ = console.ask("SET default_pool_size = 1");
         var _ = awaitNoServer(server -> "new".equals(server.get("state")), LOGINS_END);
     }
 

@@ -84,7 +84,7 @@ final class Pool {
             throws IOException {
         boolean ended = watch != null && watch.hasEnded();
         if (ended) {
-            pause(ttl.plus(OUTAGE));
+            pause(ttl.plus(OUTAGE), false);
         }
         PoolTarget next =
                 access == PoolerApi.Access.READ_WRITE
@@ -96,7 +96,7 @@ final class Pool {
                     && (access == PoolerApi.Access.READ_WRITE || isGone(view))) {
                 dropDue = true;
                 if (pausedAt == null || planned) {
-                    pause(ttl.plus(OUTAGE));
+                    pause(ttl.plus(OUTAGE), false);
                 }
             }
             point(next);
@@ -164,11 +164,11 @@ final class Pool {
         return trouble != null ? target.member() + ": " + trouble : null;
     }
 
-    private void pause(Duration limit) throws IOException {
+    private void pause(Duration limit, boolean beforeStop) throws IOException {
         pausedAt = Objects.requireNonNullElseGet(pausedAt, clock::now);
         expiry = clock.now().plus(limit);
-        planned = false;
-        bouncer.pause(limit);
+        planned = beforeStop;
+        bouncer.pause(limit, beforeStop);
     }
 
     private void resume() throws IOException {
@@ -198,9 +198,7 @@ final class Pool {
         if (target == null || !target.member().value().equals(member)) {
             return false;
         }
-        bouncer.awaitLogins();
-        pause(budget.plus(UNTIL_STOP));
-        planned = true;
+        pause(budget.plus(UNTIL_STOP), true);
         return true;
     }
 

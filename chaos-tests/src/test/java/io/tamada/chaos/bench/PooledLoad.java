@@ -59,8 +59,7 @@ final class PooledLoad {
     }
 
     private void measure(int switchovers, int others) throws IOException, SQLException {
-        List<Integer> ports =
-                cluster.plan().program().name().equals("tamada") ? ownPoolers() : usualChain();
+        List<Integer> ports = isTamada() ? ownPoolers() : usualChain();
         Files.writeString(
                 cluster.directory().resolve("order.sql"),
                 "BEGIN;\nINSERT INTO orders VALUES (:client_id);\nCOMMIT;\n");
@@ -92,36 +91,34 @@ final class PooledLoad {
                                         .count()));
         pgbench.forEach(Launched::kill);
         clients.close();
-        deaths(ports.getLast(), others);
+        deaths(ports.getFirst(), others);
     }
 
-    /// Clients come by the one address that outlives every node.
-    private void deaths(int port, int times) {
+    /// The clients' pooler outlives the node. Those of a pooler that dies lose their connections.
+    private void deaths(int chainPort, int times) {
         List<Double> delays = new ArrayList<>();
-        try (PooledClients all = new PooledClients().writing(port, 2 * QUARTER, BETWEEN)) {
-            new PooledLoad(cluster, all)
-                    .repeat(
-                            "deaths of the leader's node",
-                            times,
-                            leader -> {
-                                try (Ledger direct = Ledger.begin(cluster, leader)) {
-                                    leader.killHard();
-                                    long promoted =
-                                            direct.awaitAnyWriteAfter(System.nanoTime(), BOUND);
-                                    all.awaitAll(BOUND);
-                                    delays.add(
-                                            all.commits().stream()
-                                                    .mapToDouble(
-                                                            commit ->
-                                                                    (commit.doneNanos() - promoted)
-                                                                            / 1e6)
-                                                    .filter(millis -> millis > -1000)
-                                                    .min()
-                                                    .orElseThrow());
-                                }
-                                leader.start();
-                            });
+        int failed = 0;
+        while (delays.size() < times) {
+            TestNode leader = whole();
+            int port = isTamada() ? cluster.others(leader).getFirst().poolerPort() : chainPort;
+            try (PooledClients all = new PooledClients().writing(port, 2 * QUARTER, BETWEEN);
+                    Ledger direct = Ledger.begin(cluster, leader)) {
+                all.awaitAll(BOUND);
+                Await.pause(Duration.ofSeconds(1));
+                leader.killHard();
+                long promoted = direct.awaitAnyWriteAfter(System.nanoTime(), BOUND);
+                all.awaitAll(BOUND);
+                delays.add(
+                        all.commits().stream()
+                                .mapToDouble(commit -> (commit.doneNanos() - promoted) / 1e6)
+                                .filter(millis -> millis > -1000)
+                                .min()
+                                .orElseThrow());
+                failed += all.takeFailedTransactions();
+            }
+            leader.start();
         }
+        System.out.printf("| %d deaths of the leader's node | %d | | | |%n", times, failed);
         System.out.printf(
                 "first pooled write after the first direct one: median %.0f ms, worst %.0f ms%n",
                 Bench.median(delays), Collections.max(delays));
@@ -131,6 +128,10 @@ final class PooledLoad {
         if (answer.status() != 200) {
             throw new AssertionError(answer.body());
         }
+    }
+
+    private boolean isTamada() {
+        return cluster.plan().program().name().equals("tamada");
     }
 
     private TestNode whole() {
