@@ -51,6 +51,21 @@ final class ProxyPlanTest {
     }
 
     @Test
+    void aNewMemberJoinsThePoolersOfAProxyThatHasThem() {
+        ProxySlots known = ProxySlots.of(List.of(ONE, TWO), 3);
+
+        var plan =
+                (ProxyPlan.Commands)
+                        plan(live(known, ProxyBackend.values()), known, ONE, TWO, THREE);
+
+        assertThat(plan.commands())
+                .allMatch(command -> command.contains("/member3 "))
+                .contains(
+                        "set server poolers/member3 addr 10.0.0.3 port 6432",
+                        "set server read_poolers/member3 addr 10.0.0.3 port 6433");
+    }
+
+    @Test
     void aRemovedMembersSessionsAreEndedAndNobodyElseMoves() {
         ProxySlots known = ProxySlots.of(List.of(ONE, TWO, THREE), 3);
 
@@ -191,8 +206,12 @@ final class ProxyPlanTest {
     }
 
     private static List<ServerState> live(ProxySlots slots) {
+        return live(slots, ProxyBackend.PRIMARY, ProxyBackend.REPLICAS);
+    }
+
+    private static List<ServerState> live(ProxySlots slots, ProxyBackend... backends) {
         var states = new ArrayList<ServerState>();
-        for (ProxyBackend backend : ProxyBackend.values()) {
+        for (ProxyBackend backend : backends) {
             for (int slot = 1; slot <= slots.capacity(); slot++) {
                 ProxyMember member = slots.taken().get(slot);
                 states.add(
@@ -218,7 +237,7 @@ final class ProxyPlanTest {
                 slot,
                 null,
                 member.host(),
-                member.postgresPort(),
+                member.port(backend),
                 member.restPort(),
                 admission);
     }
