@@ -81,7 +81,9 @@ record PoolerConfig(
         all.put("client_tls_sslmode", server.tls().isEmpty() ? "disable" : "prefer");
         if (!server.tls().isEmpty()) {
             all.put("client_tls_cert_file", server.tls().getFirst());
-            all.put("client_tls_key_file", server.tls().getLast());
+            all.put("client_tls_key_file", server.tls().get(1));
+            // Without it PgBouncer needs the system's authorities, which a small system lacks.
+            all.put("client_tls_ca_file", server.tls().getLast());
             all.put("; renewed", certificateTime);
         }
         all.put("server_tls_sslmode", role.options().getOrDefault("sslmode", "prefer"));

@@ -33,7 +33,8 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
     /// How clients get in.
     ///
     /// @param database the agent's own.
-    /// @param tls the server's certificate and key; empty without TLS.
+    /// @param tls the server's certificate, its key, and its authority or else the certificate
+    ///     again; empty without TLS.
     /// @param connections how many ordinary clients the server takes.
     public record Access(List<HbaRule> rules, String database, List<Path> tls, int connections) {}
 
@@ -46,10 +47,11 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
                                     """
                 SELECT current_setting('tamada.client_gate', true), current_setting('ssl'),
                        current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
+                       coalesce(nullif(current_setting('ssl_ca_file'), ''), current_setting('ssl_cert_file')),
                        current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
                        EXISTS (SELECT FROM pg_hba_file_rules WHERE type IS NULL)""")
                             .getFirst();
-            if (GatedHba.gateOf(row.get(0)) == ClientGate.SHUT || row.get(5).equals("t")) {
+            if (GatedHba.gateOf(row.get(0)) == ClientGate.SHUT || row.get(6).equals("t")) {
                 return null;
             }
             return new Access(
@@ -62,11 +64,11 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
                             .toList(),
                     session.getCatalog(),
                     row.get(1).equals("on")
-                            ? row.subList(2, 4).stream()
+                            ? row.subList(2, 5).stream()
                                     .map(settings.dataDirectory()::resolve)
                                     .toList()
                             : List.of(),
-                    Integer.parseInt(row.get(4)));
+                    Integer.parseInt(row.get(5)));
         } catch (SQLException failure) {
             throw new IOException(
                     "the server's rules for clients cannot be read: " + failure.getMessage(),
