@@ -5,7 +5,7 @@ import type { ClusterEvent, Overview } from "./api";
 import { bytes, Card, duration, Mark, Time } from "./parts";
 
 const SHOWN_AT_FIRST = 10;
-const PHASES: Record<string, string> = { detect: "detect (ttl)", open: "open to writes" };
+const PHASES: Record<string, string> = { detect: "detect (ttl)", open: "first write" };
 
 export function LastChange({ events, kind }: { events: ClusterEvent[]; kind: "failover" | "switchover" }) {
   const event = events.findLast((one) => one.kind === kind);

@@ -7,6 +7,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ClientGate;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///     it.
 /// @param askedOf the leader of whom a switchover was last asked; null once it leads on.
 /// @param wonBy the rule by which it took the key.
-/// @param open when its server first took writes.
+/// @param open when its server could first acknowledge a client's write.
 @RecordBuilder
 record Takeover(
         @Nullable Monotonic vacant,
@@ -62,10 +63,20 @@ record Takeover(
     }
 
     private Takeover served(ServerStatus status) {
-        boolean opens = open == null && status.synchronous().gate() == ClientGate.OPEN;
+        boolean opens = open == null && acknowledges(status);
         return with().promoted(promoted == null ? status.askedAt() : promoted)
                 .open(opens ? status.askedAt() : open)
                 .build();
+    }
+
+    /// In strict mode the first commit waits until a standby has followed.
+    private static boolean acknowledges(ServerStatus status) {
+        long confirming =
+                status.replication().stream()
+                        .filter(standby -> standby.isStreaming() && standby.syncPriority() > 0)
+                        .count();
+        return status.synchronous().gate() == ClientGate.OPEN
+                && confirming >= StandbyNames.parse(status.synchronous().standbyNames()).count();
     }
 
     /// Nobody sees the instant of a death. `detect` counts from the last renewal of the lease.
@@ -73,7 +84,7 @@ record Takeover(
     /// @param ranOut whether the lease ended by itself; otherwise nothing had to be detected.
     Map<String, Long> phases(Duration ttl, boolean ranOut) {
         Map<String, Long> phases = new LinkedHashMap<>();
-        if (vacant == null || won == null || promoted == null || open == null) {
+        if (vacant == null || won == null || promoted == null) {
             return phases;
         }
         if (ranOut) {
@@ -81,7 +92,9 @@ record Takeover(
         }
         phases.put("race", millis(vacant, won));
         phases.put("promote", millis(won, promoted));
-        phases.put("open", millis(promoted, open));
+        if (open != null) {
+            phases.put("open", millis(promoted, open));
+        }
         return phases;
     }
 

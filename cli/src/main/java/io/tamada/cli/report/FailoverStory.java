@@ -16,7 +16,7 @@ final class FailoverStory {
                     "detect", "the lease of the former leader runs out, from its last renewal",
                     "race", "the standbys compare their positions, and one takes the lease",
                     "promote", "its server becomes the primary",
-                    "open", "clients may write");
+                    "open", "the first write can be acknowledged");
 
     private FailoverStory() {}
 
