@@ -137,7 +137,8 @@ final class Judge {
             complaints.add("two timelines were acknowledged at the same time: " + told(reigns));
             return;
         }
-        if (afterThaw > expectation.afterThaw().toMillis()) {
+        if (afterThaw > expectation.afterThaw().toMillis()
+                && !onlyAnsweredLate(reigns.firstEntry().getKey())) {
             complaints.add(
                     "acknowledged %d ms after the thaw, more than %d"
                             .formatted(afterThaw, expectation.afterThaw().toMillis()));
@@ -146,6 +147,18 @@ final class Judge {
                 reigns.firstEntry().getKey(), reigns.lastEntry().getValue().firstNanos)) {
             complaints.add("acknowledged while its node was frozen: " + told(reigns));
         }
+    }
+
+    /// A freeze can fall between a standby's confirmation and the answer to the client. That commit
+    /// was made before the freeze, and the new primary has it.
+    private boolean onlyAnsweredLate(int timeline) {
+        return expectation.loss() == Expectation.Loss.NONE
+                && evidence.missing().isEmpty()
+                && evidence.report().acknowledged().stream()
+                        .allMatch(
+                                each ->
+                                        each.timeline() != timeline
+                                                || each.sentNanos() < evidence.faultNanos());
     }
 
     /// While its node stands still a server acknowledges nothing: what is between the new

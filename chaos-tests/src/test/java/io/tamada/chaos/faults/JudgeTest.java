@@ -120,6 +120,21 @@ class JudgeTest {
     }
 
     @Test
+    void aThawedSynchronousServerMayAnswerOnlyWhatWasReplicatedBeforeTheFreeze() {
+        write("old", 1, -100);
+        write("new", 2, 5_200);
+        var late = new Acknowledged("old", 99, "old", 1, FAULT - MS, FAULT + 10_009 * MS);
+        acknowledged.add(late);
+        Expectation synchronous = CHANGES.losingNothing();
+        assertThat(judge(synchronous, 10_000).complaints()).isEmpty();
+        assertThat(judge(synchronous, 10_000).afterThaw()).isEqualTo(9);
+        assertThat(judge(synchronous, 10_000, late).complaints().toString())
+                .contains("after the thaw", "lost");
+        write("old", 1, 10_012);
+        assertThat(judge(synchronous, 10_000).complaints().toString()).contains("after the thaw");
+    }
+
+    @Test
     void theTimeAfterAThawExcusesNothingBeforeIt() {
         orderlyChange();
         write("old", 1, 9_000);
