@@ -97,7 +97,7 @@ final class PooledLoad {
     /// The clients' pooler outlives the node. Those of a pooler that dies lose their connections.
     private void deaths(int chainPort, int times) {
         List<Double> delays = new ArrayList<>();
-        int failed = 0;
+        List<Long> failed = new ArrayList<>();
         while (delays.size() < times) {
             TestNode leader = whole();
             int port = isTamada() ? cluster.others(leader).getFirst().poolerPort() : chainPort;
@@ -105,7 +105,7 @@ final class PooledLoad {
                     Ledger direct = Ledger.begin(cluster, leader)) {
                 all.awaitAll(BOUND);
                 Await.pause(Duration.ofSeconds(1));
-                leader.killHard();
+                long died = leader.killHard();
                 long promoted = direct.awaitAnyWriteAfter(System.nanoTime(), BOUND);
                 all.awaitAll(BOUND);
                 delays.add(
@@ -114,11 +114,12 @@ final class PooledLoad {
                                 .filter(millis -> millis > -1000)
                                 .min()
                                 .orElseThrow());
-                failed += all.takeFailedTransactions();
+                all.takeFailedTransactions().forEach(sent -> failed.add((sent - died) / 1_000_000));
             }
             leader.start();
         }
-        System.out.printf("| %d deaths of the leader's node | %d | | | |%n", times, failed);
+        System.out.printf("| %d deaths of the leader's node | %d | | | |%n", times, failed.size());
+        System.out.println("they began so many ms after the last SIGKILL: " + failed);
         System.out.printf(
                 "first pooled write after the first direct one: median %.0f ms, worst %.0f ms%n",
                 Bench.median(delays), Collections.max(delays));
@@ -151,7 +152,7 @@ final class PooledLoad {
             longest.add(millisSince(before).getLast());
         }
         List<Double> all = millisSince(began);
-        int failed = clients.takeFailedTransactions();
+        int failed = clients.takeFailedTransactions().size();
         List<String> failures = clients.takeFailures();
         System.out.printf(
                 "| %d %s | %d of %d | %d | %.0f | %.0f |%n",

@@ -73,9 +73,10 @@ final class Round {
         note(Metric.SYNCHRONOUS_DEATH, medianGap(TestNode::killPostmaster, true));
     }
 
-    /// The mean of the three nodes, in the second minute of their rest.
+    /// The mean of the three nodes, in the fifth minute of their rest: until then autovacuum writes
+    /// to the new databases, and positions move.
     private void idle() {
-        Await.pause(Duration.ofMinutes(1));
+        Await.pause(Duration.ofMinutes(4));
         double seconds = processorSeconds();
         double calls = etcdCalls();
         Await.pause(Duration.ofMinutes(1));

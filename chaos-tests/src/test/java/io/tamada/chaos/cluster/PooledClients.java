@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /// An application: JDBC clients without a timeout, each transaction of two statements.
@@ -32,7 +32,7 @@ public final class PooledClients implements AutoCloseable {
 
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger failedTransactions = new AtomicInteger();
+    private final Queue<Long> failedTransactions = new ConcurrentLinkedQueue<>();
     private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
     private final Map<Thread, Long> lastSent = new ConcurrentHashMap<>();
     private volatile boolean ended;
@@ -84,22 +84,27 @@ public final class PooledClients implements AutoCloseable {
 
     private void work(int port, Duration between, String sql) {
         while (!ended) {
-            boolean loggedIn = false;
+            Long sent = null;
             try (Connection session = connect(port);
                     PreparedStatement statement = session.prepareStatement(sql)) {
-                loggedIn = true;
+
                 session.setAutoCommit(false);
                 while (!ended) {
-                    long sent = System.nanoTime();
+                    sent = System.nanoTime();
                     statement.setLong(1, sent);
                     statement.execute();
                     session.commit();
                     commits.add(new Commit(sent, System.nanoTime()));
                     lastSent.put(Thread.currentThread(), sent);
-                    Await.pause(between);
+                    // Clients that a pause has let go together must not stay in step.
+                    Await.pause(
+                            between.multipliedBy(ThreadLocalRandom.current().nextLong(200))
+                                    .dividedBy(100));
                 }
             } catch (SQLException failure) {
-                failedTransactions.addAndGet(loggedIn ? 1 : 0);
+                if (sent != null) {
+                    failedTransactions.add(sent);
+                }
                 failures.add(Instant.now() + " at " + port + ": " + failure.getMessage());
                 Await.pause(between);
             }
@@ -123,9 +128,9 @@ public final class PooledClients implements AutoCloseable {
         return Stream.generate(failures::poll).takeWhile(Objects::nonNull).toList();
     }
 
-    /// Those since the last call, without logins.
-    public int takeFailedTransactions() {
-        return failedTransactions.getAndSet(0);
+    /// When each was begun that has failed since the last call; logins do not count.
+    public List<Long> takeFailedTransactions() {
+        return Stream.generate(failedTransactions::poll).takeWhile(Objects::nonNull).toList();
     }
 
     public List<Commit> commits() {

@@ -91,14 +91,18 @@ public final class TestNode {
     }
 
     /// As a power failure would: the agent, the guard and every process of the instance at once.
-    public void killHard() {
+    ///
+    /// @return when every process had its signal, on [System#nanoTime()].
+    public long killHard() {
         var processes = new ArrayList<>(Processes.ofInstance(dataDirectory()));
         processes.addAll(poolers());
         agent().signal(Signals.KILL);
         Processes.killGuard(dataDirectory());
         processes.forEach(Signals.KILL::to);
+        long signalled = System.nanoTime();
         Processes.killInstance(dataDirectory());
         agent().kill();
+        return signalled;
     }
 
     public void killAgent() {
