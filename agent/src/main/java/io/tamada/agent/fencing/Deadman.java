@@ -22,7 +22,7 @@ public final class Deadman {
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
     /// Between two looks while nothing can fall due. Changes of deadline and server wake it.
-    private static final Duration REST = Duration.ofSeconds(1);
+    private static final Duration REST = Duration.ofSeconds(10);
 
     private final WriteDeadline deadline;
     private final FencedServer instance;
@@ -93,14 +93,13 @@ public final class Deadman {
     /// primary without a guard is watched closely all the time.
     Duration untilNextLook() {
         WriteDeadline.Term term = deadline.current();
-        boolean rests =
-                term == null
-                        ? !instance.mayBePrimary()
-                        : instance.isGuarded()
-                                && time.now()
-                                        .plus(REST)
-                                        .isBefore(term.timing().quitBy(term.mayWriteUntil()));
-        return rests ? REST : LOOK_EVERY;
+        if (term == null) {
+            return instance.mayBePrimary() ? LOOK_EVERY : REST;
+        }
+        Duration half = time.now().until(term.timing().quitBy(term.mayWriteUntil())).dividedBy(2);
+        return instance.isGuarded()
+                ? Duration.ofNanos(Math.clamp(half.toNanos(), LOOK_EVERY.toNanos(), REST.toNanos()))
+                : LOOK_EVERY;
     }
 
     /// One look; acts at once.

@@ -28,8 +28,10 @@ public final class Incidents {
 
     private static final Logger LOG = LoggerFactory.getLogger(Incidents.class);
 
-    /// A sleep that ends later by as much again was no sleep.
-    private static final Duration PULSE = Duration.ofSeconds(1);
+    /// A sleep that ends later by this was no sleep.
+    private static final Duration LATE = Duration.ofSeconds(1);
+
+    private static final int PULSES_A_TTL = 5;
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration SLOW_READING = Duration.ofMillis(250);
@@ -91,7 +93,7 @@ public final class Incidents {
 
     /// The guard is small and sleeps on a timer: when it is late, nothing on the node has run.
     public void guardStruck(Duration lateness) {
-        if (lateness.compareTo(PULSE) > 0) {
+        if (lateness.compareTo(LATE) > 0) {
             note(
                     Cause.NODE_STOOD_STILL,
                     "even the guard was %d ms late".formatted(lateness.toMillis()));
@@ -138,7 +140,7 @@ public final class Incidents {
 
     private void look(Snapshot turn, long pulse, EtcdConnection etcd, InstanceProcesses processes) {
         whoseSilence(turn);
-        if (pulse % turn.timing().ttl().toSeconds() == 0) {
+        if (pulse % PULSES_A_TTL == 0) {
             stands(Cause.PROCESS_STOPPED, processes.stopped());
         }
         // One member is enough to watch etcd.
@@ -152,14 +154,19 @@ public final class Incidents {
     }
 
     private boolean sleeps() {
-        Monotonic due = clock.now().plus(PULSE);
+        Snapshot turn = last;
+        Duration pulse =
+                turn == null || turn.view() == null
+                        ? LATE
+                        : turn.timing().ttl().dividedBy(PULSES_A_TTL);
+        Monotonic due = clock.now().plus(pulse);
         try {
-            Thread.sleep(PULSE);
+            Thread.sleep(pulse);
         } catch (InterruptedException ending) {
             return false;
         }
         Duration late = due.until(clock.now());
-        if (late.compareTo(PULSE) > 0) {
+        if (late.compareTo(LATE) > 0) {
             note(Cause.AGENT_STOOD_STILL, "for %d ms at least".formatted(late.toMillis()));
         }
         return true;

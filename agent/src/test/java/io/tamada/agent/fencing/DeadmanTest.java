@@ -77,8 +77,8 @@ class DeadmanTest {
         leaseUntil(5_000);
         assertThat(deadman.untilNextLook()).hasMillis(50);
         guarded = true;
-        assertThat(deadman.untilNextLook()).hasMillis(1_000);
-        now = now.plus(Duration.ofMillis(2_500));
+        assertThat(deadman.untilNextLook()).hasMillis(1_750);
+        now = now.plus(Duration.ofMillis(3_450));
         assertThat(deadman.untilNextLook()).hasMillis(50);
     }
 

@@ -128,7 +128,7 @@ final class SwitchoverRules {
                         RuleId.SWITCHOVER_STOPS,
                         request.toString(),
                         Plans.alive(seen, Plans.instance(new PostgresCommand.Stop(StopMode.FAST))),
-                        LOOK_AGAIN)
+                        Plans.SOON)
                 .remembering(new Remember.Request(begun.whileStopping()));
     }
 

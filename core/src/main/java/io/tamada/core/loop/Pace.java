@@ -19,7 +19,8 @@ final class Pace {
     /// hand the turn to each other for ever must not spin either.
     private static final int HURRIED_LIMIT = 10;
 
-    private static final Duration NEWS_PAUSE = Duration.ofMillis(50);
+    /// A stop or a promotion is usually over by then, and nobody is woken in the middle of it.
+    private static final Duration NEWS_PAUSE = Duration.ofMillis(200);
 
     private @Nullable RuleId lastRule;
     private int hurriedTicks;

@@ -3,7 +3,6 @@ package io.tamada.postgres.operation;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.program.CommandLine;
@@ -12,6 +11,7 @@ import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.ServerMonitor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -99,7 +99,8 @@ public final class Promotion {
             return again ? new Outcome.Failed(late) : new Outcome.Vetoed(late);
         }
         bounds.request().note(postmaster);
-        DurableFiles.replace(instance.settings().dataDirectory().resolve("promote"), "");
+        // It is for this run of the server, so it need not reach the disk.
+        Files.writeString(instance.settings().dataDirectory().resolve("promote"), "");
         postmaster.signal(PosixKill.SIGUSR1);
         operation.progress("asked to leave recovery");
         return awaitPrimary(postmaster, before.replayed(), operation);

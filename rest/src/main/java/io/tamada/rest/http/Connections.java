@@ -31,7 +31,7 @@ final class Connections {
         return limits;
     }
 
-    /// Begins to look at the timeouts, once, on the loop of the first connection.
+    /// Looks at the timeouts, until no connection is left.
     void watch(EventLoop loop) {
         if (sweeping == null) {
             long interval = ConnectionLimits.SWEEP_INTERVAL.toMillis();
@@ -87,6 +87,10 @@ final class Connections {
         for (Connection connection : late) {
             closed(connection);
             connection.expire();
+        }
+        if (open() == 0 && sweeping != null) {
+            sweeping.cancel(false);
+            sweeping = null;
         }
     }
 
