@@ -53,6 +53,12 @@ int guard_serve(const struct request *request, struct reply *reply)
         quit_sent = 0;
         guard_act(); /* a deadline that has passed already is acted on before it is answered */
         break;
+    case REQUEST_EXPIRE:
+        if (state == STATE_ARMED) {
+            kill_at = boottime();
+            guard_act();
+        }
+        break;
     case REQUEST_DISARM:
         state = STATE_DISARMED;
         break;
@@ -67,7 +73,7 @@ int guard_serve(const struct request *request, struct reply *reply)
     reply->magic = PROTOCOL_MAGIC;
     reply->version = PROTOCOL_VERSION;
     reply->state = (uint8_t) state;
-    reply->flags = protection;
+    reply->flags = (uint8_t) (protection | (guard_has_cleared() ? FLAG_CLEARED : 0));
     reply->sequence = request->sequence;
     reply->kill_at = kill_at;
     reply->kills = kills;

@@ -115,12 +115,12 @@ int instance_signal(int signal_number, uint64_t *fresh)
     current = 1 - current;
     seen_count[current] = 0;
     if (lseek(proc, 0, SEEK_SET) != 0) {
-        return 0;
+        return -1;
     }
     for (;;) {
         long bytes = syscall(SYS_getdents64, proc, entries, sizeof entries);
         if (bytes <= 0) {
-            return found;
+            return bytes < 0 && found == 0 ? -1 : found;
         }
         for (long at = 0; at < bytes;) {
             struct directory_entry *entry = (struct directory_entry *) (entries + at);

@@ -15,7 +15,7 @@ int instance_open(const char *data_directory);
  * Looks once at every process and sends the signal to those of the instance.
  *
  * Returns how many there were, the dying included; zombies run no more and do not count. `fresh`
- * is increased by those that the look before did not show.
+ * is increased by those that the look before did not show. Returns -1 when /proc could not be read.
  */
 int instance_signal(int signal_number, uint64_t *fresh);
 

@@ -81,6 +81,15 @@ static void hang_up(int i)
     polled[i].revents = 0;
 }
 
+static int connections(void)
+{
+    int count = 0;
+    for (int i = FIRST_CONNECTION; i < FIRST_CONNECTION + CONNECTIONS; i++) {
+        count += polled[i].fd >= 0;
+    }
+    return count;
+}
+
 static void hear(int i)
 {
     char *buffer = received[i].bytes;
@@ -105,6 +114,9 @@ static void hear(int i)
         hang_up(i);
         return;
     }
+    if (request.type == REQUEST_EXPIRE && connections() > 1) {
+        request.type = REQUEST_STATE;
+    }
     int stays = guard_serve(&request, &reply);
     ssize_t sent = send(polled[i].fd, &reply, sizeof reply, MSG_NOSIGNAL | MSG_DONTWAIT);
     if (!stays) {
@@ -114,16 +126,6 @@ static void hear(int i)
     if (sent != (ssize_t) sizeof reply) {
         hang_up(i);
     }
-}
-
-static int is_alone(void)
-{
-    for (int i = FIRST_CONNECTION; i < FIRST_CONNECTION + CONNECTIONS; i++) {
-        if (polled[i].fd >= 0) {
-            return 0;
-        }
-    }
-    return 1;
 }
 
 /* The kernel marks the name of a working directory that was removed; no disk is asked. */
@@ -155,7 +157,7 @@ static void stand_guard(void)
         guard_act();
         set_timer();
         int patience = guard_patience();
-        if (is_alone()) {
+        if (connections() == 0) {
             int over = !guard_is_bound() && boottime() - alone_since >= IDLE_NANOS;
             if (over || (guard_has_cleared() && (is_homeless() || instance_is_removed()))) {
                 unlink(SOCKET);

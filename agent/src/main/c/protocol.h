@@ -21,12 +21,17 @@ enum request_type {
     REQUEST_STATE = 1,  /* only asks */
     REQUEST_ARM = 2,    /* the deadline, in place of any that was there */
     REQUEST_DISARM = 3, /* no deadline; also ends the vigil after one has passed */
+    REQUEST_EXPIRE = 4, /* the deadline is now, unless an agent is connected; older guards only answer */
     REQUEST_RETIRE = 9  /* no deadline, and the guard exits */
 };
 
 enum guard_state { STATE_DISARMED = 0, STATE_ARMED = 1, STATE_FIRED = 2 };
 
-enum reply_flag { FLAG_MEMORY_LOCKED = 1, FLAG_REALTIME = 2 };
+enum reply_flag {
+    FLAG_MEMORY_LOCKED = 1,
+    FLAG_REALTIME = 2,
+    FLAG_CLEARED = 4 /* it has fired, and no process of the instance was left at the last look */
+};
 
 struct request {
     uint32_t magic;

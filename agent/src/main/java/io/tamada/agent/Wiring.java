@@ -8,6 +8,8 @@ import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.pooler.PlannedPause;
 import io.tamada.agent.pooler.PoolerPeers;
 import io.tamada.agent.pooler.PoolerRequests;
+import io.tamada.agent.release.ReleaseOrder;
+import io.tamada.agent.release.ReleaseWatch;
 import io.tamada.agent.run.LateControlStore;
 import io.tamada.agent.run.LoopThread;
 import io.tamada.agent.run.NameCheck;
@@ -20,9 +22,9 @@ import io.tamada.agent.run.SoleAgent;
 import io.tamada.agent.run.Systemd;
 import io.tamada.agent.run.UncaughtFailure;
 import io.tamada.agent.settings.AgentSettings;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.RuleId;
-import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -48,8 +50,7 @@ import io.tamada.rest.peer.WebQuestions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,9 +69,6 @@ public final class Wiring {
 
     private static final Logger LOG = LoggerFactory.getLogger(Wiring.class);
 
-    private static final Set<RuleId> WANT_FRESH_STATUS =
-            EnumSet.of(RuleId.LEADER_NOT_READY, RuleId.GATE_SHUT);
-
     private static final int REFUSED = 1;
     private static final int BAD_CONFIGURATION = 2;
 
@@ -88,6 +86,7 @@ public final class Wiring {
     private final PlannedPause pause;
     private final RestServer rest;
     private final Succession succession;
+    private final ReleaseWatch release;
     private volatile AgentSettings startedWith;
     private volatile boolean stopping;
     private @Nullable EtcdWatch watch;
@@ -153,6 +152,7 @@ public final class Wiring {
                         this::readAgain,
                         node);
         this.succession = new Succession(shared, data, poolers);
+        this.release = new ReleaseWatch(Fences.guardDirectory(settings), this::releaseOrder);
     }
 
     private int run() {
@@ -308,6 +308,7 @@ public final class Wiring {
             throw UncaughtFailure.now(failure);
         } finally {
             rest.stop();
+            release.close();
             fences.close();
             incidents.interrupt();
         }
@@ -341,13 +342,21 @@ public final class Wiring {
                             if (keys.wakes(settings.name(), key, before, after)) {
                                 shared.waker.wake();
                             }
-                            return false;
                         },
                         () -> {
                             shared.waker.wake();
                             // A watch that begins anew may have missed some.
                             monitoring.events().changed();
                         });
+    }
+
+    private ReleaseOrder releaseOrder(LeaderKey key) {
+        return new ReleaseOrder(
+                SettingsMapping.etcd(shared.settings.get().etcd3()),
+                node == null ? List.of() : node.storeUrls().get(),
+                settings.namespace(),
+                settings.scope(),
+                key);
     }
 
     private Action.@Nullable Exit endBy(NameCheck name) {
@@ -363,20 +372,21 @@ public final class Wiring {
     /// After every turn of the loop.
     private void observed(Snapshot snapshot) {
         shared.wakeDeadman();
-        // The next turn may hold a race, or waits for the server: an answer of a second ago would
-        // cost it
-        // another turn.
-        if (snapshot.lease() instanceof LeaderLease.Vacant
-                || WANT_FRESH_STATUS.contains(snapshot.decision().rule())) {
-            shared.probe.demand();
-        }
+        tellServer(snapshot);
         poolers.observed(snapshot);
         pause.observed(snapshot);
         journal.observed(snapshot);
         monitoring.observed(snapshot);
+        release.observed(snapshot, postgres.processes().postmaster());
         // The loop reads once a turn in any case.
         if (watch != null) {
             watch.askAfter(snapshot.timing().loopWait().minusSeconds(1));
+        }
+    }
+
+    private void tellServer(Snapshot snapshot) {
+        if (snapshot.wantsFreshStatus()) {
+            shared.probe.demand();
         }
         Member self = snapshot.self();
         postgres.leadsStandbyCluster(self != null && self.role() == MemberRole.STANDBY_LEADER);

@@ -54,6 +54,7 @@ import io.tamada.postgres.slot.SlotCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -148,8 +149,14 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                         time,
                         new InstanceStorage(settings.dataDirectory()),
                         this::mayProbeStorage,
-                        StorageProbe.INTERVAL,
+                        this::storageInterval,
                         wake);
+    }
+
+    private Duration storageInterval() {
+        return instance.monitor().rests() && storage.observe().trouble() == null
+                ? StorageProbe.RESTING_INTERVAL
+                : StorageProbe.INTERVAL;
     }
 
     /// Not while a directory is made, copied or repaired, where a file of ours would be in the way,

@@ -126,6 +126,28 @@ public final class Guard implements AutoCloseable {
         retire(place.strangers());
     }
 
+    /// Lets the deadline of a guard pass now, unless an agent is connected to it.
+    ///
+    /// @return whether no process of the instance is left, and none can live until an agent is
+    ///     back.
+    public static boolean expire(Path directory) {
+        try (GuardLink guard = new GuardLink(new GuardPlace(directory).connect())) {
+            for (int round = 0; round < SILENT_ROUNDS; round++) {
+                Reply reply = answer(guard, guard.send(Request.EXPIRE, 0, 0));
+                if (reply == null || reply.state() != State.FIRED) {
+                    return false;
+                }
+                if (reply.cleared()) {
+                    return true;
+                }
+                LockSupport.parkNanos(ANSWER_ROUND.toNanos());
+            }
+            return false;
+        } catch (IOException nobody) {
+            return false;
+        }
+    }
+
     /// Makes a deadline known.
     ///
     /// @return null when the guard has it, or else why not.

@@ -16,6 +16,7 @@ final class GuardFrames {
 
     private static final int MAGIC = 0x54474431;
     private static final int MEMORY_LOCKED = 1;
+    private static final int CLEARED = 4;
 
     private GuardFrames() {}
 
@@ -23,6 +24,7 @@ final class GuardFrames {
         STATE(1),
         ARM(2),
         DISARM(3),
+        EXPIRE(4),
         RETIRE(9);
 
         private final short type;
@@ -38,6 +40,7 @@ final class GuardFrames {
         FIRED
     }
 
+    /// @param cleared whether it has fired, and has found no process of the instance since.
     /// @param killAtNanos the deadline in force or, after it has passed, the last one; an instant
     ///     of CLOCK_BOOTTIME.
     /// @param kills processes that were sent SIGKILL since this guard began.
@@ -46,6 +49,7 @@ final class GuardFrames {
     record Reply(
             State state,
             boolean memoryLocked,
+            boolean cleared,
             long sequence,
             long killAtNanos,
             long kills,
@@ -77,6 +81,7 @@ final class GuardFrames {
         return new Reply(
                 State.values()[state],
                 (flags & MEMORY_LOCKED) != 0,
+                (flags & CLEARED) != 0,
                 frame.getLong(),
                 frame.getLong(),
                 frame.getLong(),

@@ -21,7 +21,7 @@ final class Symptoms {
     static Map<Cause, String> of(Snapshot before, Snapshot turn) {
         Map<Cause, String> found = new EnumMap<>(Cause.class);
         LocalPostgres postgres = turn.postgres();
-        if (postgres.process() instanceof ServerProcess.Down(boolean crashed, _)
+        if (postgres.process() instanceof ServerProcess.Down(boolean crashed, _, _)
                 && crashed
                 && !before.postgres().isDown()
                 && !wasFenced(before, turn)) {

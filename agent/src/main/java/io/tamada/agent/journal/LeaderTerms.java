@@ -29,6 +29,9 @@ public final class LeaderTerms implements AutoCloseable {
     public static final String GUARD_STRUCK =
             "the guard ended the server: no agent renewed its deadline";
 
+    public static final String GUARD_RELEASED =
+            "agent and server have died: the guard has released the leader key";
+
     /// Stands where the code of a rule stands: no rule of the agent ended that term.
     static final String GUARD = "guard";
 
@@ -137,6 +140,21 @@ public final class LeaderTerms implements AutoCloseable {
         strike = at;
     }
 
+    /// Ends the term of an agent that is dead. It waits for etcd, and tries once.
+    public void releasedByGuard(long epoch) {
+        var seen = refresh();
+        LeaderTerm term = lastOf(known);
+        if (seen != null && term != null && term.epoch() == epoch) {
+            var end = new LeaderTerm.Turn(Event.stamp(Instant.now()), GUARD, GUARD_RELEASED, "");
+            var _ =
+                    store.write(
+                            with(seen.all(), term.withEnded(end)),
+                            seen.revision(),
+                            epoch,
+                            PATIENCE);
+        }
+    }
+
     /// A term whose server the guard had ended was over then, and for that reason, whatever the
     /// agent noticed when it came back; one that left no reason because it died has this one.
     private void strike(LeaderLease lease, @Nullable LeaderKey key) {
@@ -180,7 +198,9 @@ public final class LeaderTerms implements AutoCloseable {
         LeaderTerm.Turn ended = term.ended();
         try {
             return !at.isBefore(Instant.parse(term.began().at()))
-                    && (ended == null || !at.isAfter(Instant.parse(ended.at())));
+                    && (ended == null
+                            || (!ended.rule().equals(GUARD)
+                                    && !at.isAfter(Instant.parse(ended.at()))));
         } catch (DateTimeException _) {
             return false;
         }

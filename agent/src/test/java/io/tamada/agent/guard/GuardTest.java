@@ -72,6 +72,21 @@ class GuardTest {
     }
 
     @Test
+    void aDeadlineIsBroughtForwardOnlyWhileNoAgentIsThere() throws Exception {
+        try (GuardedNode guarded = GuardedNode.primary(root)) {
+            Guard agent = guarded.agent();
+            guarded.busyBackend();
+            agent.arm(guarded.in(60_000), guarded.in(60_000));
+            assertThat(Guard.expire(guarded.place())).isFalse();
+            assertThat(guarded.processes()).contains(guarded.postmaster());
+
+            agent.close();
+            GuardedNode.await("the guard's proof", () -> Guard.expire(guarded.place()));
+            assertThat(guarded.processes()).isEmpty();
+        }
+    }
+
+    @Test
     void aPostmasterThatIsStoppedIsKilledWithAllItsBackends() throws Exception {
         try (GuardedNode guarded = GuardedNode.primary(root)) {
             Guard agent = guarded.agent();
@@ -216,6 +231,8 @@ class GuardTest {
     void manyBackendsDieInOneSweep() throws Exception {
         try (GuardedNode guarded = GuardedNode.primary(root)) {
             Guard agent = guarded.agent();
+            // The agent would kill orphans, too, and the guard would count fewer.
+            guarded.node.control.close();
             for (int i = 0; i < 80; i++) {
                 guarded.idleBackend();
             }

@@ -24,6 +24,7 @@ class AgentPackagesTest {
                     "agent.guard",
                     "agent.fencing",
                     "agent.journal",
+                    "agent.release",
                     "agent.etcd",
                     "agent.run",
                     "agent.incident",

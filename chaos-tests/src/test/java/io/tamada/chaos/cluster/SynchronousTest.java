@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.journal.LeaderTerms;
 import io.tamada.chaos.Thorough;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -133,6 +134,61 @@ class SynchronousTest {
         assertThat(sync(cluster).path("quorum").asInt()).isEqualTo(1);
         awaitShown(old, "quorum_standby");
         killUnderLoad(cluster, old);
+    }
+
+    @Test
+    void whenAgentAndServerDieTheGuardReleasesTheKey() {
+        TestCluster cluster = cluster("on", false);
+        TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
+        awaitListed(cluster, old, 1);
+        awaitEarlyRelease(old, true);
+        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
+        ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
+
+        old.killAgent();
+        old.killPostmaster();
+
+        TestNode next = cluster.awaitPrimaryOtherThan(old, BACK);
+        assertThat(ledger.end().missingOn(next)).isEmpty();
+        assertThat(old.agent().output()).contains(LeaderTerms.GUARD_RELEASED);
+        assertThat(cluster.tamada("why")).contains(LeaderTerms.GUARD_RELEASED);
+        old.start();
+    }
+
+    @Test
+    void aServerWhoseCommitsNeedNotWaitStartsInPlace() throws SQLException {
+        TestCluster cluster = cluster("on", false);
+        TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
+        int port = primary.postgresPort();
+        for (String alter : List.of("ALTER SYSTEM", "ALTER DATABASE template1")) {
+            awaitEarlyRelease(primary, true);
+            Sql.execute(port, alter + " SET synchronous_commit TO 'Local'");
+            Sql.execute(port, "SELECT pg_reload_conf()");
+            awaitEarlyRelease(primary, false);
+
+            long postmaster = Processes.postmaster(primary.dataDirectory());
+            primary.killPostmaster();
+            primary.awaitPostmasterOtherThan(postmaster, BACK);
+
+            assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).as(alter).isSameAs(primary);
+            Sql.execute(port, alter + " RESET synchronous_commit");
+            Sql.execute(port, "SELECT pg_reload_conf()");
+        }
+    }
+
+    private static void awaitEarlyRelease(TestNode leader, boolean prepared) {
+        Await.until(
+                "a shell for the release: " + prepared,
+                BACK,
+                () ->
+                        Processes.withArgument("tamada-release").stream()
+                                        .anyMatch(
+                                                Processes.withArgument(
+                                                                leader.dataDirectory()
+                                                                        + ".tamada/guard")
+                                                        ::contains)
+                                == prepared,
+                () -> leader.agentTail(5));
     }
 
     /// The role that `/cluster` tells. A patronictl of before Patroni 4 knows no quorum.

@@ -28,7 +28,8 @@ final class Explanation {
         return switch (row.name()) {
             case "agent-stop-half", "agent-stop-one", "agent-stop-two" ->
                     List.of(Cause.AGENT_STOOD_STILL);
-            case "agent-kill", "agent-kill-restart" -> List.of(Cause.AGENT_KILLED);
+            case "agent-kill", "agent-kill-restart", "sync-both-kill" ->
+                    List.of(Cause.AGENT_KILLED);
             case "postmaster-stop" -> List.of(Cause.POSTMASTER_HANGS);
             case "backend-stop" -> List.of(Cause.PROCESS_STOPPED);
             case "node-freeze", "sync-node-freeze" -> List.of(Cause.NODE_STOOD_STILL);

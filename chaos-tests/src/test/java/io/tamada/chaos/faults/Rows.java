@@ -54,6 +54,7 @@ final class Rows {
                 synchronousFrozen(),
                 serverKilled("sync-server-kill", SYNCHRONOUS),
                 serverKilled("quorum-server-kill", QUORUM),
+                agentAndServerKilled(),
                 diskFull(),
                 diskFullButForWal(),
                 diskHangs(),
@@ -253,10 +254,21 @@ final class Rows {
                 .on(plan -> plan.withDcs("synchronous_mode", mode));
     }
 
+    private static Row agentAndServerKilled() {
+        return Row.other(
+                        "sync-both-kill",
+                        "the primary's agent and postmaster killed, its guard alive, synchronous_mode on, ttl 30",
+                        OTHER_LEADS.losingNothing().withOutageUpTo(Duration.ofSeconds(10)),
+                        AgentFaults.withPostmasterKilled(AgentFaults.killed()))
+                .of(Family.SYNCHRONOUS)
+                .withBusyClients()
+                .on(plan -> plan.withDcs("synchronous_mode", SYNCHRONOUS).withTimes(30, 1, 2));
+    }
+
     private static Row synchronousFrozen() {
         return Row.fencing(
                         "sync-node-freeze",
-                        "like node-freeze, synchronous_mode on: nothing after the thaw",
+                        "like node-freeze, synchronous_mode on: no new commit after the thaw",
                         OTHER_LEADS.losingNothing(),
                         new Variant("plain", AgentFaults.frozen(2)))
                 .of(Family.OTHER)

@@ -1,6 +1,7 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decision;
@@ -8,6 +9,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.failsafe.FailsafeBoard;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
+import io.tamada.core.loop.GuardRelease;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
@@ -332,6 +334,12 @@ final class Agent {
     long seenRevision() {
         Snapshot latest = board.latest();
         return latest == null || latest.view() == null ? 0 : latest.view().revision();
+    }
+
+    /// The key that is released should this agent die now, and its server too.
+    @Nullable LeaderKey keyToRelease() {
+        Snapshot latest = board.latest();
+        return latest == null ? null : GuardRelease.key(latest);
     }
 
     SimProcess process() {

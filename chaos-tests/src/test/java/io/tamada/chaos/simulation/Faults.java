@@ -1,6 +1,7 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.order.Order;
@@ -105,7 +106,13 @@ final class Faults {
         world.trace().line("fault", kind.toString(), node.name());
         switch (kind) {
             case AGENT_CRASH -> {
+                Agent agent = node.agent();
+                LeaderKey key = agent == null ? null : agent.keyToRelease();
                 node.killAgent();
+                SplittableRandom own = new SplittableRandom(world.nowNanos());
+                if (key != null && own.nextBoolean()) {
+                    new SimRelease(world, node, key, own).start();
+                }
                 node.machine().after(upTo(10 * SECOND), node::startAgent);
             }
             case AGENT_PAUSE -> {

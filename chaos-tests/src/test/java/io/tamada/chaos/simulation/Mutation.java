@@ -42,7 +42,11 @@ enum Mutation {
     /// A server that stands still is taken for dead, and its key is released.
     STOPPED_SERVER_TAKEN_FOR_DEAD,
     /// A leader that has released its key believes that it has it still.
-    RELEASED_KEY_BELIEVED_IN;
+    RELEASED_KEY_BELIEVED_IN,
+    /// The key of a dead agent is released without the guard's proof that no server is left.
+    RELEASED_WITHOUT_THE_GUARD,
+    /// A release that comes late deletes the key that the next agent has taken back.
+    KEY_OF_THE_NEXT_AGENT_RELEASED;
 
     /// What has to go wrong for the mistake to show; empty when the usual swarm finds it.
     List<FaultKind> faults() {
@@ -67,6 +71,8 @@ enum Mutation {
                             FaultKind.SYNC_SETTINGS_CHANGED);
             case STOPPED_SERVER_TAKEN_FOR_DEAD -> List.of(FaultKind.SERVER_STOPPED);
             case RELEASED_KEY_BELIEVED_IN -> List.of(FaultKind.SERVER_CRASH);
+            case RELEASED_WITHOUT_THE_GUARD, KEY_OF_THE_NEXT_AGENT_RELEASED ->
+                    List.of(FaultKind.AGENT_CRASH);
             case STANDBYS_NOT_AWAITED ->
                     List.of(FaultKind.ANOTHER_LEADER_ASKED, FaultKind.SWITCHOVER_SCHEDULED);
             case OLD_TIMELINE_COUNTS ->
@@ -99,7 +105,9 @@ enum Mutation {
             case STATUS_FORGOTTEN -> List.of(Kind.PROMOTED_TOO_FAR_BEHIND);
             case STOPPED_SERVER_TAKEN_FOR_DEAD ->
                     List.of(Kind.WRITER_WITHOUT_LEASE, Kind.TWO_WRITERS);
-            case RELEASED_KEY_BELIEVED_IN ->
+            case RELEASED_KEY_BELIEVED_IN,
+                    RELEASED_WITHOUT_THE_GUARD,
+                    KEY_OF_THE_NEXT_AGENT_RELEASED ->
                     List.of(Kind.PRIMARY_WITHOUT_LEASE, Kind.WRITER_WITHOUT_LEASE);
             case TAGS_UNREAD -> List.of(Kind.NOFAILOVER_LEADS);
             case STANDBYS_NOT_AWAITED -> List.of(Kind.SWITCHOVER_LOSES);

@@ -63,6 +63,15 @@ final class SimGuard {
         lookAt(++watch, heard.timing().quitBy(heard.mayWriteUntil()));
     }
 
+    /// The deadline is now.
+    void expire() {
+        WriteDeadline.Term heard = term;
+        if (heard != null && !fired) {
+            term = new WriteDeadline.Term(node.clock().now(), heard.timing());
+            look(++watch);
+        }
+    }
+
     void standDown() {
         term = null;
         fired = false;

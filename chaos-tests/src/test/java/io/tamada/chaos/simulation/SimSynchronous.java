@@ -62,7 +62,7 @@ final class SimSynchronous {
                 !instance.isCheckpointing()
                         || world.mutation() == Mutation.CHECKPOINTER_BELIEVED_TO_LISTEN;
         return new ServerStatus.Synchronous(
-                inForce.text(), gate, listens, world.nowNanos() <= changingUntilNanos);
+                inForce.text(), gate, listens, world.nowNanos() <= changingUntilNanos, true);
     }
 
     int priorityOf(SimInstance standby) {

@@ -1,16 +1,14 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.Initialization;
+import io.tamada.core.failover.EarlyRelease;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.switchover.SwitchoverCheck;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// A leader whose server is down makes way for a standby as fast as it can.
@@ -19,7 +17,8 @@ final class HandOverRules {
     /// A race among members that answer is over long before.
     private static final Duration HEAD_START = Duration.ofSeconds(1);
 
-    private static final List<String> UNAWAITED = List.of("off", "local", "false", "no", "0");
+    /// A store that takes no writes must not keep the server down for longer.
+    private static final Duration RELEASE_PATIENCE = Duration.ofSeconds(1);
 
     private HandOverRules() {}
 
@@ -28,17 +27,8 @@ final class HandOverRules {
     ///
     /// @return null where the server is to start in place.
     static @Nullable Decision serverDied(Observation seen, ClusterView view) {
-        ClusterConfig config = seen.config();
+
         boolean died = seen.postgres().hasDied() && seen.orderProgress() == null;
-        boolean nothingIsLost =
-                config.synchronous().isOn()
-                        && view.sync() != null
-                        && view.sync().isLeader(seen.self().name())
-                        && !UNAWAITED.contains(
-                                config.postgres()
-                                        .parameters()
-                                        .getOrDefault("synchronous_commit", "on")
-                                        .toLowerCase(Locale.ROOT));
         // Their records may be a ttl old.
         List<MemberName> answering =
                 seen.peers().stream()
@@ -46,17 +36,15 @@ final class HandOverRules {
                         .map(PeerReport::name)
                         .toList();
         if (!died
-                || !nothingIsLost
-                || config.restartsInPlace()
+                || !EarlyRelease.applies(
+                        seen.config(), view, seen.self().name(), seen.postgres().process())
                 || seen.knowledge().doubt().since() != null
-                || !(view.initialization() instanceof Initialization.Done)
                 || !LeaseHolderRules.canAnyoneTakeOver(seen, view)
                 || !SynchronousRules.canTakeOver(seen, view, answering)) {
             return null;
         }
-        // A store that takes no writes must not keep the server down.
         Monotonic since = seen.memory().primaryDownSince();
-        return since != null && Plans.passed(seen, since, HEAD_START)
+        return since != null && Plans.passed(seen, since, RELEASE_PATIENCE)
                 ? null
                 : new Decision(
                         RuleId.SYNC_SERVER_DIED,

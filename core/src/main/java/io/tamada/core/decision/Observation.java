@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///     has passed; null when no time is given, or no clock is there to tell.
 /// @param pauseEndsIn how long until `pause_until`, likewise.
 /// @param ticket the latest order to this member; null when there was none.
-/// @param peers what the peers said; asked only when there is no leader and we might become it.
+/// @param peers what the peers said; empty unless [PeerQuestions] wanted them asked.
 /// @param poolers what came of the last pause of the poolers; null when there was none.
 @RecordBuilder
 public record Observation(

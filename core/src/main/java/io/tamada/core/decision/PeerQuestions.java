@@ -1,7 +1,9 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.failover.EarlyRelease;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.DataDirectory;
@@ -34,9 +36,9 @@ public final class PeerQuestions {
         }
         if (view.leader() != null
                 && view.leader().name().equals(self)
-                && view.sync() != null
+                && view.config() != null
                 && postgres.hasDied()) {
-            return true;
+            return EarlyRelease.applies(view.config(), view, self, postgres.process());
         }
         if (postgres.status() == null) {
             // A member without data, or with a backup, must learn whether others have some.
@@ -55,7 +57,16 @@ public final class PeerQuestions {
                             && (doubt.since() != null || view.sync() != null);
             return !byName || compares || mayAnotherRun(view, self);
         }
-        return (request != null || isVetoed(view, postgres)) && view.leader().name().equals(self);
+        // Who has just won is promoted first, and looks at the request after that.
+        ClusterConfig config = view.config();
+        boolean promotes =
+                postgres.isStandby()
+                        && doubt.since() == null
+                        && config != null
+                        && !config.standbyCluster()
+                        && !config.pause();
+        return ((request != null && !promotes) || isVetoed(view, postgres))
+                && view.leader().name().equals(self);
     }
 
     /// Whether the leader has to find out who could lead in its place without losing a commit.

@@ -47,6 +47,7 @@ final class Plans {
         for (Action action : then) {
             boolean forServer =
                     action instanceof Action.Instance
+                            || action instanceof Action.PausePoolers
                             || action instanceof Action.ClaimTimeline
                             || action instanceof Action.CompleteInitialization;
             (forServer ? instance : store).add(action);

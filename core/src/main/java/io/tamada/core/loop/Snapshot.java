@@ -3,6 +3,7 @@ package io.tamada.core.loop;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.Decision;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
@@ -40,4 +41,13 @@ public record Snapshot(
         boolean failsafeActive,
         long ticks,
         long leaderChanges,
-        RejoinState rejoinState) {}
+        RejoinState rejoinState) {
+
+    /// Whether the next turn may hold a race, or waits for the server: an answer of a second ago
+    /// would cost it another turn.
+    public boolean wantsFreshStatus() {
+        return lease instanceof LeaderLease.Vacant
+                || decision.rule() == RuleId.LEADER_NOT_READY
+                || decision.rule() == RuleId.GATE_SHUT;
+    }
+}

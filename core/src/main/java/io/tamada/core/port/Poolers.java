@@ -8,18 +8,6 @@ import org.jspecify.annotations.Nullable;
 /// itself. Nothing here blocks, and the rule of the single writer depends on none of it.
 public interface Poolers {
 
-    /// Where there are none.
-    Poolers NONE =
-            new Poolers() {
-                @Override
-                public void pause(Monotonic occasion) {}
-
-                @Override
-                public @Nullable PoolerPause observe() {
-                    return null;
-                }
-            };
-
     /// Begins to pause them, once for each occasion.
     void pause(Monotonic occasion);
 

@@ -84,7 +84,7 @@ public record LocalPostgres(
 
     /// Whether the server was killed, and nothing is being done about it yet.
     public boolean hasDied() {
-        return process instanceof ServerProcess.Down(_, boolean killed)
+        return process instanceof ServerProcess.Down(_, boolean killed, _)
                 && killed
                 && !(operation instanceof Operation.Running);
     }

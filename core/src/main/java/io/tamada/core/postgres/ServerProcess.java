@@ -11,9 +11,11 @@ public sealed interface ServerProcess {
     /// @param crashed whether it has ended though nobody asked it to.
     /// @param killed whether it has left its lock file, too. One that somebody has stopped has not,
     ///     and may be started again by the same hand at any moment.
-    record Down(boolean crashed, boolean killed) implements ServerProcess {
+    /// @param commitsWaited as [ServerStatus.Synchronous#commitsWait] in its last answer as a
+    ///     primary.
+    record Down(boolean crashed, boolean killed, boolean commitsWaited) implements ServerProcess {
         public Down(boolean crashed) {
-            this(crashed, crashed);
+            this(crashed, crashed, crashed);
         }
 
         public Down() {
@@ -69,7 +71,7 @@ public sealed interface ServerProcess {
             case NotAnswering silent when silent.refuses() -> MemberState.RUNNING;
             case NotAnswering silent ->
                     silent.stopping() ? MemberState.STOPPING : MemberState.STARTING;
-            case Down(boolean crashed, _) -> crashed ? MemberState.CRASHED : MemberState.STOPPED;
+            case Down(boolean crashed, _, _) -> crashed ? MemberState.CRASHED : MemberState.STOPPED;
         };
     }
 }

@@ -178,11 +178,17 @@ public record ServerStatus(
     ///     configuration and would read a new one at once (`pg_stat_activity.wait_event`).
     /// @param isChanging whether other names may have been on their way to the server when it was
     ///     asked.
+    /// @param commitsWait whether neither the server nor a role or database has lowered
+    ///     `synchronous_commit`. What single sessions set cannot be seen.
     public record Synchronous(
-            String standbyNames, ClientGate gate, boolean checkpointerListens, boolean isChanging) {
+            String standbyNames,
+            ClientGate gate,
+            boolean checkpointerListens,
+            boolean isChanging,
+            boolean commitsWait) {
 
         public Synchronous(String standbyNames, ClientGate gate, boolean checkpointerListens) {
-            this(standbyNames, gate, checkpointerListens, false);
+            this(standbyNames, gate, checkpointerListens, false, true);
         }
 
         public static final Synchronous NONE = new Synchronous("", ClientGate.OPEN, true);

@@ -17,7 +17,6 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +71,8 @@ class HandOverRulesTest {
                         List.of(
                                 died().process(new ServerProcess.NotAnswering(Facts.NOW, true))
                                         .observation(),
-                                died().process(new ServerProcess.Down(true, false)).observation(),
+                                died().process(new ServerProcess.Down(true, false, true))
+                                        .observation(),
                                 died().sync(SyncState.leaderOnly(A)).observation(),
                                 died().sync(null).observation(),
                                 died().peers(new PeerReport.Unreachable(B, "late")).observation(),
@@ -81,14 +81,8 @@ class HandOverRulesTest {
                                 died.withConfig(
                                         config.withSynchronous(ClusterConfig.Synchronous.OFF)),
                                 died.withConfig(config.withRestartsInPlace(true)),
-                                died.withConfig(
-                                        config.withPostgres(
-                                                config.postgres()
-                                                        .withParameters(
-                                                                new TreeMap<>(
-                                                                        Map.of(
-                                                                                "synchronous_commit",
-                                                                                "Local")))))))
+                                died().process(new ServerProcess.Down(true, true, false))
+                                        .observation()))
                 .allSatisfy(
                         seen ->
                                 assertThat(Decider.decide(seen).plan())

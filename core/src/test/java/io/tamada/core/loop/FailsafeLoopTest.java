@@ -46,7 +46,6 @@ import io.tamada.core.port.ClusterStore.ReadOutcome;
 import io.tamada.core.port.ClusterStore.RenewOutcome;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.LoopJournal;
-import io.tamada.core.port.Poolers;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.Operation;
@@ -96,7 +95,7 @@ class FailsafeLoopTest {
                                     fencing,
                                     knowledge.ports(),
                                     new OrderBoard(),
-                                    Poolers.NONE,
+                                    new NoPoolers(),
                                     () -> now,
                                     journal()),
                             () -> profile(MemberTags.NONE),

@@ -54,7 +54,6 @@ import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.PeerProbe;
-import io.tamada.core.port.Poolers;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
@@ -117,7 +116,7 @@ class HaLoopTest {
                             fencing,
                             knowledge.ports(),
                             orders,
-                            Poolers.NONE,
+                            new NoPoolers(),
                             new TimeSource() {
                                 @Override
                                 public Monotonic now() {

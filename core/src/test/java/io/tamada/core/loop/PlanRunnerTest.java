@@ -25,7 +25,6 @@ import io.tamada.core.port.ClusterStore.AcquireOutcome;
 import io.tamada.core.port.ClusterStore.RenewOutcome;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.Fencing;
-import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl.Begun;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlState;
@@ -69,7 +68,7 @@ class PlanRunnerTest {
     private final Failsafe failsafe = new Failsafe(knowledge.ports(), time, deadline);
     private final PlanRunner runner =
             new PlanRunner(
-                    store, postgres, Poolers.NONE, time, deadline, fence, failsafe, () -> "{}");
+                    store, postgres, new NoPoolers(), time, deadline, fence, failsafe, () -> "{}");
 
     private static LeaseTiming timing(int ttl, int loopWait) {
         return new LeaseTiming(

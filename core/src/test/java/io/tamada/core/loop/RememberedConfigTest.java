@@ -25,7 +25,6 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.order.OrderBoard;
 import io.tamada.core.port.ClusterStore.ReadOutcome;
 import io.tamada.core.port.LoopJournal;
-import io.tamada.core.port.Poolers;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
@@ -60,7 +59,7 @@ class RememberedConfigTest {
                         new FakeFencing(),
                         knowledge.ports(),
                         new OrderBoard(),
-                        Poolers.NONE,
+                        new NoPoolers(),
                         () -> now,
                         silent()),
                 () -> profile(MemberTags.NONE),

@@ -136,10 +136,10 @@ public final class EtcdConnection implements AutoCloseable {
                 });
     }
 
-    /// Begins to watch. `wake` runs when a change passes the filter, and once for every stream
-    /// that begins; it runs on the connection's thread and must not block.
-    public synchronized EtcdWatch watch(Bytes prefix, ChangeFilter filter, Runnable wake) {
-        EtcdWatch watch = new EtcdWatch(endpoints, credentials, prefix, filter, wake);
+    /// Begins to watch. `begun` runs once for every stream, which has missed what came before it;
+    /// it runs on the connection's thread and must not block.
+    public synchronized EtcdWatch watch(Bytes prefix, ChangeListener listener, Runnable begun) {
+        EtcdWatch watch = new EtcdWatch(endpoints, credentials, prefix, listener, begun);
         watches.add(watch);
         watch.start();
         return watch;

@@ -2,8 +2,6 @@ package io.tamada.dcs.grpc;
 
 import io.tamada.dcs.kv.Bytes;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -33,8 +31,8 @@ public final class EtcdWatch implements AutoCloseable {
     private final Endpoints endpoints;
     private final Credentials credentials;
     private final Bytes prefix;
-    private final ChangeFilter filter;
-    private final Runnable wake;
+    private final ChangeListener listener;
+    private final Runnable begun;
     private final Thread thread;
     private volatile boolean closed;
     private volatile Duration rest = Duration.ZERO;
@@ -43,13 +41,13 @@ public final class EtcdWatch implements AutoCloseable {
             Endpoints endpoints,
             Credentials credentials,
             Bytes prefix,
-            ChangeFilter filter,
-            Runnable wake) {
+            ChangeListener listener,
+            Runnable begun) {
         this.endpoints = endpoints;
         this.credentials = credentials;
         this.prefix = prefix;
-        this.filter = filter;
-        this.wake = wake;
+        this.listener = listener;
+        this.begun = begun;
         thread = Thread.ofPlatform().name("tamada-etcd-watch").daemon().unstarted(this::run);
     }
 
@@ -99,15 +97,12 @@ public final class EtcdWatch implements AutoCloseable {
             gaveUp(endpoint, refused.failure(), refused.reason());
             return false;
         }
-        WatchStream stream = new WatchStream(prefix, filter, wake);
+        WatchStream stream = new WatchStream(prefix, listener, begun);
         try {
             stream.open(endpoint.channel(), credentials.headers());
 
             boolean asked = false;
-            while (!stream.endsWithin(
-                    asked || !stream.wasConfirmed()
-                            ? ASK_EVERY
-                            : Collections.max(List.of(ASK_EVERY, rest.minus(stream.silence()))))) {
+            while (!stream.endsWithin(asked ? ASK_EVERY : untilQuestion(stream))) {
                 endpoints.refresh();
                 if (!endpoints.has(endpoint)) {
                     return true;
@@ -128,6 +123,11 @@ public final class EtcdWatch implements AutoCloseable {
         } finally {
             stream.close();
         }
+    }
+
+    private Duration untilQuestion(WatchStream stream) {
+        Duration left = rest.minus(stream.silence());
+        return stream.wasConfirmed() && left.compareTo(ASK_EVERY) > 0 ? left : ASK_EVERY;
     }
 
     private void gaveUp(Endpoint endpoint, Attempt.Failure failure, String reason) {

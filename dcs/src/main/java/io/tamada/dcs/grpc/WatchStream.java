@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
     private final Bytes prefix;
-    private final ChangeFilter filter;
-    private final Runnable wake;
+    private final ChangeListener listener;
+    private final Runnable begun;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile long lastHeardNanos = System.nanoTime();
     private volatile boolean confirmed;
@@ -31,10 +31,10 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private volatile String reason = "it ended without a word";
     private @Nullable ClientCall<WatchRequest, WatchResponse> call;
 
-    WatchStream(Bytes prefix, ChangeFilter filter, Runnable wake) {
+    WatchStream(Bytes prefix, ChangeListener listener, Runnable begun) {
         this.prefix = prefix;
-        this.filter = filter;
-        this.wake = wake;
+        this.listener = listener;
+        this.begun = begun;
     }
 
     void open(ManagedChannel channel, Metadata headers) {
@@ -106,28 +106,23 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
         if (response.getCreated()) {
             confirmed = true;
-            wake.run();
+            begun.run();
         }
-        if (isWorthWaking(response)) {
-            wake.run();
-        }
+        tellChanges(response);
         if (call != null) {
             call.request(1);
         }
     }
 
-    private boolean isWorthWaking(WatchResponse response) {
+    private void tellChanges(WatchResponse response) {
         for (Event event : response.getEventsList()) {
             Bytes before = event.hasPrevKv() ? Wire.bytes(event.getPrevKv().getValue()) : null;
             Bytes after =
                     event.getType() == Event.EventType.DELETE
                             ? null
                             : Wire.bytes(event.getKv().getValue());
-            if (filter.wakes(Wire.bytes(event.getKv().getKey()), before, after)) {
-                return true;
-            }
+            listener.changed(Wire.bytes(event.getKv().getKey()), before, after);
         }
-        return false;
     }
 
     @Override

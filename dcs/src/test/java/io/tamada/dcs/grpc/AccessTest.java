@@ -67,7 +67,8 @@ final class AccessTest {
                 EtcdConnection connection =
                         EtcdConnection.open(as(server.settings(), "tamada", "secret"))) {
             CountDownLatch woken = new CountDownLatch(1);
-            connection.watch(Bytes.utf8("/service/"), (_, _, _) -> true, woken::countDown);
+            connection.watch(
+                    Bytes.utf8("/service/"), (_, _, _) -> woken.countDown(), woken::countDown);
             assertThat(woken.await(5, TimeUnit.SECONDS)).isTrue();
         }
     }

@@ -35,7 +35,7 @@ final class EtcdReplacedTest {
         EtcdServer next = EtcdServer.prepared("next");
         try (EtcdConnection etcd = EtcdConnection.open(searching(old.address()))) {
             Semaphore woken = new Semaphore(0);
-            etcd.watch(Bytes.utf8("/k"), (_, _, _) -> true, woken::release);
+            etcd.watch(Bytes.utf8("/k"), (_, _, _) -> woken.release(), woken::release);
             assertThat(put(etcd)).isInstanceOf(KvReply.Answered.class);
 
             EtcdCluster cluster = etcd.cluster();

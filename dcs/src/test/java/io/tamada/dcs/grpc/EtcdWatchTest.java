@@ -49,7 +49,11 @@ final class EtcdWatchTest {
                         EtcdSettings.plain(on.stream().map(EtcdServer::address).toList()));
         connection.watch(
                 KEYS.prefix(),
-                (key, before, after) -> KEYS.wakes(SELF, key, before, after),
+                (key, before, after) -> {
+                    if (KEYS.wakes(SELF, key, before, after)) {
+                        wakes.release();
+                    }
+                },
                 wakes::release);
         woken(AT_LAST);
     }

@@ -8,17 +8,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes to the instance's storage every two seconds, on a thread of its own that may hang there
+/// Writes to the instance's storage every few seconds, on a thread of its own that may hang there
 /// for ever; whoever reads the outcome does not wait, and sees that it hangs.
 public final class StorageProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageProbe.class);
 
     public static final Duration INTERVAL = Duration.ofSeconds(2);
+    public static final Duration RESTING_INTERVAL = Duration.ofSeconds(10);
 
     /// A write that takes longer than this is told as late. How long that may last before it has
     /// consequences is the cluster's setting, `storage_timeout`.
@@ -40,7 +42,7 @@ public final class StorageProbe {
     private final TimeSource time;
     private final Target target;
     private final BooleanSupplier mayWrite;
-    private final Duration interval;
+    private final Supplier<Duration> interval;
     private final Runnable news;
     private final Thread thread;
 
@@ -54,7 +56,7 @@ public final class StorageProbe {
             TimeSource time,
             Target target,
             BooleanSupplier mayWrite,
-            Duration interval,
+            Supplier<Duration> interval,
             Runnable news) {
         this.time = time;
         this.target = target;
@@ -91,7 +93,7 @@ public final class StorageProbe {
             } else {
                 latest = Storage.UNPROBED;
             }
-            LockSupport.parkNanos(interval.toNanos());
+            LockSupport.parkNanos(interval.get().toNanos());
         }
     }
 

@@ -109,7 +109,7 @@ public final class UnarchivedWal implements AutoCloseable {
             try {
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
                 if (!instance.state().owesWal()) {
-                    pause = SHORTEST_PAUSE;
+                    pause = instance.monitor().rests() ? LONGEST_PAUSE : SHORTEST_PAUSE;
                 } else if (!isBusy.getAsBoolean()) {
                     settle();
                     pause = pause.equals(LONGEST_PAUSE) ? pause : pause.multipliedBy(2);

@@ -72,6 +72,10 @@ public final class InstanceProcesses {
         postmasterPid = pid;
     }
 
+    public long postmaster() {
+        return postmasterPid;
+    }
+
     /// Why the processes of the instance cannot be told from others; null when they can, or none
     /// is known. The kernel hides what a program of another's rights does from its own user (manual
     /// page ptrace(2), "access mode checking"): one with file capabilities, or one that the user

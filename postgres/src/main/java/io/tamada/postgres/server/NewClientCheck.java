@@ -37,10 +37,11 @@ final class NewClientCheck {
     private static final List<Path> SOCKETS =
             List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
 
+    private static final int LINE_BYTES = 150;
+
     /// The columns of [#SOCKETS], and what a listening socket has there.
     private static final int LOCAL_ADDRESS = 1;
 
-    private static final int LINE_BYTES = 150;
     private static final int STATE = 3;
     private static final int QUEUES = 4;
     private static final String LISTENS = "0A";

@@ -36,8 +36,6 @@ public final class ServerMonitor {
     /// With the time that an answer may take, still less than [ProbeBoard#FRESH].
     private static final Duration RESTING_INTERVAL = Duration.ofSeconds(2);
 
-    private static final Duration DOOR_RESTING_INTERVAL = Duration.ofSeconds(5);
-
     /// A cluster whose loop waits so long is in no hurry, once nothing has happened for as long.
     private static final Duration CALM = Duration.ofSeconds(10);
 
@@ -62,6 +60,7 @@ public final class ServerMonitor {
     private volatile boolean stopping;
     private volatile boolean crashed;
     private volatile boolean lockLeft;
+    private volatile boolean commitsWaited;
 
     /// What a primary has said last, which the same postmaster remains: one that lets nobody in is
     /// none that is gone.
@@ -74,6 +73,7 @@ public final class ServerMonitor {
     private volatile boolean shutOut;
 
     private boolean hadAnswered;
+    private long directoryNanos = System.nanoTime();
     private volatile Monotonic notAnsweringSince;
     private volatile WantedParameters wanted = WantedParameters.NOTHING;
     private volatile boolean closed;
@@ -119,7 +119,7 @@ public final class ServerMonitor {
                 .start(
                         () ->
                                 door.watch(
-                                        () -> rests() ? DOOR_RESTING_INTERVAL : INTERVAL,
+                                        () -> rests() ? CALM : INTERVAL,
                                         () -> status != null,
                                         () -> closed));
     }
@@ -152,7 +152,8 @@ public final class ServerMonitor {
         mayRest = config.loopWait().compareTo(CALM) >= 0 && !config.synchronous().isOn();
     }
 
-    private boolean rests() {
+    /// Whether nothing has happened for a while, in a cluster that is in no hurry.
+    public boolean rests() {
         return mayRest
                 && status != null
                 && door.shutSince() == null
@@ -161,6 +162,7 @@ public final class ServerMonitor {
 
     /// Asks now.
     public void poke() {
+        newsNanos = System.nanoTime();
         pace.poke();
     }
 
@@ -227,7 +229,12 @@ public final class ServerMonitor {
         boolean isPaused = answer != null && answer.replayPaused();
         Freshness freshness =
                 running == null || stopping || isPaused ? Freshness.EXACT : Freshness.RELAXED;
-        files.look(() -> directory.refresh(freshness), directory.latest());
+        if (freshness == Freshness.EXACT
+                || !rests()
+                || System.nanoTime() - directoryNanos > CALM.toNanos()) {
+            directoryNanos = System.nanoTime();
+            files.look(() -> directory.refresh(freshness), directory.latest());
+        }
         publish(askedAt);
         if (isNews(before, status) || (shutOut && !wasShutOut)) {
             newsNanos = System.nanoTime();
@@ -334,6 +341,7 @@ public final class ServerMonitor {
                 return;
             }
             hadAnswered = status != null;
+            commitsWaited = asPrimary != null && asPrimary.synchronous().commitsWait();
             status = null;
             asPrimary = null;
             notAnsweringSince = time.now();
@@ -427,7 +435,7 @@ public final class ServerMonitor {
         ServerStatus known = status;
         boolean stops = stopping;
         if (postmaster == null && !orphansLeft) {
-            return new ServerProcess.Down(crashed, crashed && lockLeft);
+            return new ServerProcess.Down(crashed, crashed && lockLeft, crashed && commitsWaited);
         }
         boolean alive = !stops && !orphansLeft;
         if (known != null

@@ -49,6 +49,7 @@ final class StatusQuery {
     /// fact, read once, so that a promotion in the middle cannot give two answers.
     private static final String SERVER =
             """
+            WITH settings AS (SELECT name, setting, source, pending_restart FROM pg_catalog.pg_settings)
             SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN NULL
                         ELSE pg_catalog.pg_current_wal_flush_lsn() END::text AS written,
                    CASE WHEN pg_catalog.pg_is_in_recovery() THEN NULL
@@ -74,12 +75,18 @@ final class StatusQuery {
                             OR (wait_event IS NULL
                                 AND pg_catalog.current_setting('server_version_num')::int < 140000))
                        LIMIT 1) AS waiting_checkpointer,
+                   -- What a role or database sets for this session hides the server's own value.
+                   (SELECT setting NOT IN ('off', 'local') AND source !~ 'user|database|client'
+                      FROM settings WHERE name = 'synchronous_commit')
+                       AND NOT EXISTS (SELECT FROM pg_catalog.pg_db_role_setting,
+                                                   pg_catalog.unnest(setconfig) one
+                            WHERE one ~* '^synchronous_commit=(off|local|false|no|0)$') AS commits_wait,
                    pg_catalog.current_setting('wal_level') = 'logical' AS decodes,
                    (SELECT pg_catalog.string_agg(name || '='
                                || pg_catalog.current_setting(name), E'\\n')
-                      FROM pg_catalog.pg_settings WHERE pending_restart) AS pending_restart,
+                      FROM settings WHERE pending_restart) AS pending_restart,
                    (SELECT pg_catalog.string_agg(name || '=' || setting, E'\\n')
-                      FROM pg_catalog.pg_settings WHERE name IN ('listen_addresses', 'port',
+                      FROM settings WHERE name IN ('listen_addresses', 'port',
                            'cluster_name', 'wal_level', 'hot_standby', 'max_connections',
                            'max_wal_senders', 'max_prepared_transactions',
                            'max_locks_per_transaction', 'track_commit_timestamp',
@@ -115,6 +122,7 @@ final class StatusQuery {
             """;
 
     private final TimelineFiles timelines;
+    private @Nullable Connection preparedOn;
 
     /// The highest timeline that this run of the standby has been seen on: once the WAL receiver
     /// is gone the server no longer says, and the control file lags behind.
@@ -142,7 +150,14 @@ final class StatusQuery {
     ServerStatus ask(Connection connection, Monotonic askedAt, WantedParameters wanted)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(REPLAY + SERVER + SLOTS + CONNECTIONS);
+            if (!connection.equals(preparedOn)) {
+                // Planning them takes the server longer than running them.
+                statement.execute(
+                        "PREPARE replay AS %s PREPARE server AS %s PREPARE slots AS %s PREPARE standbys AS %s"
+                                .formatted(REPLAY, SERVER, SLOTS, CONNECTIONS));
+                preparedOn = connection;
+            }
+            statement.execute("EXECUTE replay; EXECUTE server; EXECUTE slots; EXECUTE standbys");
             Startup startup = startup(statement.getResultSet());
             statement.getMoreResults();
             Row row = row(statement.getResultSet(), wanted);
@@ -271,7 +286,8 @@ final class StatusQuery {
                         text(rows, "standby_names"),
                         GatedHba.gateOf(rows.getString("client_gate")),
                         listens(rows.getLong("waiting_checkpointer")),
-                        wanted.isChanging()),
+                        wanted.isChanging(),
+                        rows.getBoolean("commits_wait")),
                 rows.getBoolean("decodes"));
     }
 

@@ -60,7 +60,7 @@ class StorageProbeTest {
                     clock,
                     disk,
                     instance::get,
-                    Duration.ofMillis(1),
+                    () -> Duration.ofMillis(1),
                     () -> {
                         // The end of one probe is seen by the beginning of the next.
                         boolean _ = news.add("news");

@@ -1,0 +1,54 @@
+package io.tamada.agent.release;
+
+import io.tamada.agent.guard.Guard;
+import io.tamada.agent.journal.LeaderTerms;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.DeadLeader;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+
+/// The program that [ReleaseWatch] runs after the deaths. Whatever fails here, the lease runs out.
+public final class ReleaseMain {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private ReleaseMain() {}
+
+    /// @param arguments the guard's directory.
+    public static void main(String[] arguments) {
+        try {
+            if (Guard.expire(Path.of(arguments[0]))) {
+                release(
+                        ReleaseOrder.of(
+                                Objects.requireNonNull(System.getenv(ReleaseOrder.VARIABLE))));
+            }
+        } catch (IOException | RuntimeException failure) {
+            // Its message may quote the order.
+            System.err.println(
+                    "the guard has not released the leader key: "
+                            + failure.getClass().getSimpleName());
+        }
+    }
+
+    private static void release(ReleaseOrder order) {
+        try (EtcdConnection etcd = EtcdConnection.open(order.etcd())) {
+            if (!order.etcdUrls().isEmpty()) {
+                etcd.follow(order::etcdUrls);
+            }
+            // First, so that the next leader finds the reason. An agent that leads on takes it
+            // back.
+            new LeaderTerms(
+                            order.key().name(),
+                            new PatroniControlStore(etcd.kv(), order.namespace(), order.scope()))
+                    .releasedByGuard(order.key().createRevision());
+            ClusterKeys keys = new ClusterKeys(order.namespace(), order.scope());
+            if (DeadLeader.release(etcd.kv(), keys, order.key(), PATIENCE)) {
+                System.err.println(LeaderTerms.GUARD_RELEASED);
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.tamada.agent.release;
+
+import io.tamada.agent.companion.CompanionEnvironment;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.loop.GuardRelease;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.postgres.os.FileFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a shell that runs [ReleaseMain] when this process has died, and the postmaster too. The
+/// guard cannot: it speaks neither gRPC nor TLS, and must never wait for a disk.
+public final class ReleaseWatch implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseWatch.class);
+
+    /// `read` waits on a pipe that ends with this process. After a ttl there is nothing to release.
+    private static final String SCRIPT =
+            "read _; timeout \"$1\" tail -s 0.05 --pid=\"$2\" -f /dev/null && shift 2 && exec \"$@\"";
+
+    private record Watched(ReleaseOrder order, long postmaster, Duration ttl) {}
+
+    private final Path guardDirectory;
+    private final Function<LeaderKey, ReleaseOrder> orders;
+
+    /// The start of a process may wait for a disk, which the loop must not.
+    private final ExecutorService starter =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("release-watch").daemon().factory());
+
+    private volatile @Nullable Watched wanted;
+    private volatile @Nullable Process shell;
+
+    public ReleaseWatch(Path guardDirectory, Function<LeaderKey, ReleaseOrder> orders) {
+        this.guardDirectory = guardDirectory;
+        this.orders = orders;
+    }
+
+    /// Called by the loop's thread, after each turn.
+    ///
+    /// @param postmaster its pid; zero when there is none.
+    public void observed(Snapshot turn, long postmaster) {
+        LeaderKey key = GuardRelease.key(turn);
+        if (key != null && postmaster == 0) {
+            // The server has died, and this process may follow before it has handed over.
+            return;
+        }
+        Watched now =
+                key == null
+                        ? null
+                        : new Watched(orders.apply(key), postmaster, turn.timing().ttl());
+        if (!Objects.equals(now, wanted)) {
+            wanted = now;
+            starter.execute(this::replaceShell);
+        }
+    }
+
+    private void replaceShell() {
+        endShell();
+        Watched watched = wanted;
+        try {
+            shell = watched == null ? null : start(watched);
+        } catch (IOException failure) {
+            LOG.warn(
+                    "should agent and server die together, the lease has to run out: {}",
+                    FileFailure.text(failure));
+        }
+    }
+
+    private Process start(Watched watched) throws IOException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "sh",
+                                "-c",
+                                SCRIPT,
+                                "tamada-release",
+                                Long.toString(watched.ttl().toSeconds()),
+                                Long.toString(watched.postmaster())));
+        command.addAll(thisJava());
+        command.addAll(List.of(ReleaseMain.class.getName(), guardDirectory.toString()));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
+        CompanionEnvironment.replace(builder.environment());
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().put(ReleaseOrder.VARIABLE, watched.order().json());
+        return builder.start();
+    }
+
+    /// The command line of this process up to its main class.
+    private static List<String> thisJava() throws IOException {
+        return Stream.of(Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1))
+                .takeWhile(word -> !word.startsWith("io.tamada."))
+                .toList();
+    }
+
+    /// The signal goes before the pipe is closed, which the shell would take for our death.
+    private void endShell() {
+        Process running = shell;
+        if (running != null) {
+            running.destroyForcibly();
+        }
+    }
+
+    /// An agent that ends in order has handed over, or has a successor.
+    @Override
+    public void close() {
+        wanted = null;
+        endShell();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.agent.release;
+
+import org.jspecify.annotations.NullMarked;

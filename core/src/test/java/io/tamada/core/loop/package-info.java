@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.core.loop;
+
+import org.jspecify.annotations.NullMarked;
