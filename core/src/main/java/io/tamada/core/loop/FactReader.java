@@ -83,7 +83,13 @@ final class FactReader {
 
     /// @param memory as it was after the last turn.
     Observation read(MemberProfile self, Memory memory, Monotonic askedAt) {
-        ports.knowledge().board().observed(ports.postgres().observe().mayBePrimary());
+        return read(self, memory, askedAt, true);
+    }
+
+    private Observation read(
+            MemberProfile self, Memory memory, Monotonic askedAt, boolean isFirst) {
+        LocalPostgres before = ports.postgres().observe();
+        ports.knowledge().board().observed(before.mayBePrimary());
         ReadOutcome read = ports.store().read(runner.timeout(config.timing(self, lastView)));
         ClusterView view = null;
         String storeFailure = null;
@@ -103,6 +109,11 @@ final class FactReader {
         LocalPostgres postgres = ports.postgres().observe();
         tellConsent(read, postgres);
         LeaderLease lease = runner.lease(read, self.name());
+        if (isFirst
+                && lease instanceof LeaderLease.HeldByOther
+                && hasJustSettled(before, postgres)) {
+            return read(self, memory, ports.time().now(), false);
+        }
         fence.observed(postgres, config.current().pause());
         records.observed(
                 view,
@@ -153,6 +164,13 @@ final class FactReader {
                 peers,
                 memory,
                 ports.poolers().observe());
+    }
+
+    /// Whether the data of a stopped server may be newer than the reading of the store. A standby
+    /// that has followed onto a new timeline while this process stood still would look diverged,
+    /// and pg_rewind would leave a checkpoint of its own in the middle of the leader's line.
+    private static boolean hasJustSettled(LocalPostgres before, LocalPostgres after) {
+        return after.isDown() && !(before.isDown() && before.directory().equals(after.directory()));
     }
 
     /// What the store has said, less what is not to be believed, and with what it has lost.

@@ -229,6 +229,28 @@ class HaLoopTest {
     }
 
     @Test
+    void aStandbyThatHasDiedIsNotComparedWithAnOlderReadingOfTheStore() {
+        postgres.local = standbyServer();
+        settings.members = List.of(replica(A), primary(B));
+        shows(B);
+        store.onRead =
+                () -> {
+                    if (postgres.local.isDown()) {
+                        settings.timeline = 2;
+                        settings.members =
+                                List.of(replica(A), primary(B).withTimeline(new Timeline(2)));
+                        shows(B);
+                    }
+                    postgres.local =
+                            new LocalPostgres(standbyData(2, 9000), down(), new Operation.None());
+                };
+
+        tickAt(0);
+
+        assertThat(lastRule()).isEqualTo(RuleId.REJOIN_AS_STANDBY);
+    }
+
+    @Test
     void anAgentLeavesAPrimaryToASuccessorOnlyWithAGuardTimeAndAStore() {
         lead();
         assertThat(whyNoRestart(0)).contains("neither guard nor watchdog");
