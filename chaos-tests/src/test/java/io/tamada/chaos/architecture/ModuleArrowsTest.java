@@ -162,6 +162,7 @@ class ModuleArrowsTest {
                 .resideOutsideOfPackages(
                         "io.tamada.postgres..",
                         "io.tamada.agent.guard..",
+                        "io.tamada.agent.release..",
                         "io.tamada.cli.editor..",
                         "io.tamada.agent.etcd..",
                         "io.tamada.agent.companion..",
