@@ -50,6 +50,9 @@ public final class Guard implements AutoCloseable {
     /// moved on, and the guard has to have its chance to run.
     private static final int SILENT_ROUNDS = 40;
 
+    /// A process that outlives SIGKILL for so many rounds hangs on a disk.
+    private static final int DYING_ROUNDS = 40;
+
     private static final long NEVER_STRUCK = -1;
 
     private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
@@ -132,7 +135,7 @@ public final class Guard implements AutoCloseable {
     ///     back.
     public static boolean expire(Path directory) {
         try (GuardLink guard = new GuardLink(new GuardPlace(directory).connect())) {
-            for (int round = 0; round < SILENT_ROUNDS; round++) {
+            for (int round = 0; round < DYING_ROUNDS; round++) {
                 Reply reply = answer(guard, guard.send(Request.EXPIRE, 0, 0));
                 if (reply == null || reply.state() != State.FIRED) {
                     return false;

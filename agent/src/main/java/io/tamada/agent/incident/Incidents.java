@@ -33,6 +33,9 @@ public final class Incidents {
 
     private static final int PULSES_A_TTL = 5;
 
+    /// It counts until the ttl is known.
+    private static final Duration FIRST_PULSE = Duration.ofSeconds(1);
+
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration SLOW_READING = Duration.ofMillis(250);
     private static final int SLOW_IN_A_ROW = 3;
@@ -157,7 +160,7 @@ public final class Incidents {
         Snapshot turn = last;
         Duration pulse =
                 turn == null || turn.view() == null
-                        ? LATE
+                        ? FIRST_PULSE
                         : turn.timing().ttl().dividedBy(PULSES_A_TTL);
         Monotonic due = clock.now().plus(pulse);
         try {

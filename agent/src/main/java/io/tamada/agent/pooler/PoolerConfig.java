@@ -78,12 +78,13 @@ record PoolerConfig(
     }
 
     private void tls(Map<String, Object> all) {
-        all.put("client_tls_sslmode", server.tls().isEmpty() ? "disable" : "prefer");
-        if (!server.tls().isEmpty()) {
-            all.put("client_tls_cert_file", server.tls().getFirst());
-            all.put("client_tls_key_file", server.tls().get(1));
+        PooledServer.Tls files = server.tls();
+        all.put("client_tls_sslmode", files == null ? "disable" : "prefer");
+        if (files != null) {
+            all.put("client_tls_cert_file", files.certificate());
+            all.put("client_tls_key_file", files.key());
             // Without it PgBouncer needs the system's authorities, which a small system lacks.
-            all.put("client_tls_ca_file", server.tls().getLast());
+            all.put("client_tls_ca_file", files.authority());
             all.put("; renewed", certificateTime);
         }
         all.put("server_tls_sslmode", role.options().getOrDefault("sslmode", "prefer"));

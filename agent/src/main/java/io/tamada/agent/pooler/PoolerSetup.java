@@ -68,9 +68,9 @@ final class PoolerSetup {
                                 settings.get().postgresql().listen().hosts(),
                                 login(),
                                 access,
-                                access.tls().isEmpty()
+                                access.tls() == null
                                         ? ""
-                                        : Files.getLastModifiedTime(access.tls().getFirst())
+                                        : Files.getLastModifiedTime(access.tls().certificate())
                                                 .toString());
                 if (turn.postgres().isPrimary() && turn.lease() instanceof LeaderLease.Held) {
                     role.provide(login(), !release.hasAuthDatabase());

@@ -39,8 +39,8 @@ public final class ReleaseMain {
             if (!order.etcdUrls().isEmpty()) {
                 etcd.follow(order::etcdUrls);
             }
-            // First, so that the next leader finds the reason. An agent that leads on takes it
-            // back.
+            // The reason goes first, so that the next leader finds it.
+            // An agent that takes the key back removes it.
             new LeaderTerms(
                             order.key().name(),
                             new PatroniControlStore(etcd.kv(), order.namespace(), order.scope()))

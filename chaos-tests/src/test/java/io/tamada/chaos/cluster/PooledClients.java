@@ -87,7 +87,6 @@ public final class PooledClients implements AutoCloseable {
             Long sent = null;
             try (Connection session = connect(port);
                     PreparedStatement statement = session.prepareStatement(sql)) {
-
                 session.setAutoCommit(false);
                 while (!ended) {
                     sent = System.nanoTime();
@@ -128,7 +127,8 @@ public final class PooledClients implements AutoCloseable {
         return Stream.generate(failures::poll).takeWhile(Objects::nonNull).toList();
     }
 
-    /// When each was begun that has failed since the last call; logins do not count.
+    /// The start times of the transactions that have failed since the last call; logins do not
+    /// count.
     public List<Long> takeFailedTransactions() {
         return Stream.generate(failedTransactions::poll).takeWhile(Objects::nonNull).toList();
     }

@@ -180,15 +180,13 @@ class SynchronousTest {
         Await.until(
                 "a shell for the release: " + prepared,
                 BACK,
-                () ->
-                        Processes.withArgument("tamada-release").stream()
-                                        .anyMatch(
-                                                Processes.withArgument(
-                                                                leader.dataDirectory()
-                                                                        + ".tamada/guard")
-                                                        ::contains)
-                                == prepared,
+                () -> hasReleaseShell(leader) == prepared,
                 () -> leader.agentTail(5));
+    }
+
+    private static boolean hasReleaseShell(TestNode node) {
+        return Processes.withArgument(node.dataDirectory() + ".tamada/guard").stream()
+                .anyMatch(pid -> Processes.title(pid).contains("tamada-release"));
     }
 
     /// The role that `/cluster` tells. A patronictl of before Patroni 4 knows no quorum.

@@ -27,7 +27,6 @@ final class HandOverRules {
     ///
     /// @return null where the server is to start in place.
     static @Nullable Decision serverDied(Observation seen, ClusterView view) {
-
         boolean died = seen.postgres().hasDied() && seen.orderProgress() == null;
         // Their records may be a ttl old.
         List<MemberName> answering =

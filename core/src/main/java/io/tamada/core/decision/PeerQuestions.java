@@ -57,7 +57,7 @@ public final class PeerQuestions {
                             && (doubt.since() != null || view.sync() != null);
             return !byName || compares || mayAnotherRun(view, self);
         }
-        // Who has just won is promoted first, and looks at the request after that.
+        // The winner of a race is promoted first, and looks at the request after that.
         ClusterConfig config = view.config();
         boolean promotes =
                 postgres.isStandby()

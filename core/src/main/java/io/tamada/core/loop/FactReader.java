@@ -111,7 +111,7 @@ final class FactReader {
         LeaderLease lease = runner.lease(read, self.name());
         if (isFirst
                 && lease instanceof LeaderLease.HeldByOther
-                && hasJustSettled(before, postgres)) {
+                && hasNewerStoppedData(before, postgres)) {
             return read(self, memory, ports.time().now(), false);
         }
         fence.observed(postgres, config.current().pause());
@@ -169,7 +169,7 @@ final class FactReader {
     /// Whether the data of a stopped server may be newer than the reading of the store. A standby
     /// that has followed onto a new timeline while this process stood still would look diverged,
     /// and pg_rewind would leave a checkpoint of its own in the middle of the leader's line.
-    private static boolean hasJustSettled(LocalPostgres before, LocalPostgres after) {
+    private static boolean hasNewerStoppedData(LocalPostgres before, LocalPostgres after) {
         return after.isDown() && !(before.isDown() && before.directory().equals(after.directory()));
     }
 

@@ -33,10 +33,15 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
     /// How clients get in.
     ///
     /// @param database the agent's own.
-    /// @param tls the server's certificate, its key, and its authority or else the certificate
-    ///     again; empty without TLS.
+    /// @param tls null without TLS.
     /// @param connections how many ordinary clients the server takes.
-    public record Access(List<HbaRule> rules, String database, List<Path> tls, int connections) {}
+    public record Access(
+            List<HbaRule> rules, String database, @Nullable Tls tls, int connections) {}
+
+    /// The server's files.
+    ///
+    /// @param authority its `ssl_ca_file`, or else its certificate.
+    public record Tls(Path certificate, Path key, Path authority) {}
 
     /// Null while `pg_hba.conf` is not what counts for clients: behind the gate, or with a mistake.
     public @Nullable Access access() throws IOException {
@@ -54,6 +59,7 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
             if (GatedHba.gateOf(row.get(0)) == ClientGate.SHUT || row.get(6).equals("t")) {
                 return null;
             }
+            Path data = settings.dataDirectory();
             return new Access(
                     rows(session, RULES).stream()
                             .map(
@@ -64,10 +70,11 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
                             .toList(),
                     session.getCatalog(),
                     row.get(1).equals("on")
-                            ? row.subList(2, 5).stream()
-                                    .map(settings.dataDirectory()::resolve)
-                                    .toList()
-                            : List.of(),
+                            ? new Tls(
+                                    data.resolve(row.get(2)),
+                                    data.resolve(row.get(3)),
+                                    data.resolve(row.get(4)))
+                            : null,
                     Integer.parseInt(row.get(5)));
         } catch (SQLException failure) {
             throw new IOException(
