@@ -57,8 +57,8 @@ ENV PATH=/usr/lib/postgresql/$PG_MAJOR/bin:/opt/java/bin:$PATH \
 
 # A whole life of a node, from which later ones take their classes loaded and linked: half the start-up
 # time. It is a test as well: an image whose node does not come to lead is not built.
-COPY docker/train /tmp/train
-RUN /tmp/train && rm -rf /tmp/train /var/lib/postgresql/* /etc/patroni/* \
+COPY docker/train packaging/rehearse /tmp/
+RUN /tmp/train && rm -rf /tmp/train /tmp/rehearse /var/lib/postgresql/* /etc/patroni/* \
     # The volume is where a node can always write, also with a read-only root.
     && ln -s /var/lib/postgresql/patroni.yml /etc/patroni/patroni.yml
 
