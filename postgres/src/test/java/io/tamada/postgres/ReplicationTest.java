@@ -230,6 +230,26 @@ class ReplicationTest {
     }
 
     @Test
+    void aRewindLeavesACrashedStandbyOnTheSourcesTimelineAlone() throws Exception {
+        try (TestNode a = new TestNode(root, "node-a");
+                TestNode b = new TestNode(root, "node-b")) {
+            a.bootstrap();
+            a.query("CREATE TABLE t (who text)");
+            b.join(a);
+            b.succeed(new PostgresCommand.Stop(StopMode.IMMEDIATE));
+            a.query("INSERT INTO t VALUES ('later')");
+
+            b.succeed(new PostgresCommand.Rewind(a.name, a.upstream()));
+
+            assertThat(ready(b).control().state()).isEqualTo(ControlState.IN_ARCHIVE_RECOVERY);
+            Lsn written = Lsn.parse(a.query("SELECT pg_current_wal_flush_lsn()"));
+            b.succeed(new PostgresCommand.StartAsStandby(a.upstream()));
+            b.awaitStatus(s -> s.replayed() != null && !s.replayed().isBefore(written));
+            assertThat(b.query("SELECT who FROM t")).isEqualTo("later");
+        }
+    }
+
+    @Test
     void aRewindThatCannotBeginLeavesTheInstanceAsItWas() throws Exception {
         try (TestNode a = new TestNode(root, "node-a");
                 TestNode b = new TestNode(root, "node-b")) {

@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,7 +110,7 @@ public final class Rewind {
         }
         if (!continued
                 && directory instanceof DataDirectory.Ready data
-                && hasNothingOfItsOwn(operation, data, timeline)) {
+                && (isStandbyOn(timeline, data) || hasNothingOfItsOwn(operation, data, timeline))) {
             LOG.info("Nothing is to be rewound: all that was written here {} has, too", source);
             return follows();
         }
@@ -196,6 +197,17 @@ public final class Rewind {
         instance.state().unmark(Mark.REWIND);
         Membership.remember(instance);
         return Outcome.DONE;
+    }
+
+    /// pg_rewind does nothing for a standby on its source's timeline. One that has crashed it would
+    /// recover first, which leaves a checkpoint of its own in the middle of the source's line.
+    private static boolean isStandbyOn(Timeline timeline, DataDirectory.Ready data) {
+        ControlData control = data.control();
+        return data.standbySignal()
+                && !control.wasPrimary()
+                && timeline.equals(
+                        Objects.requireNonNullElse(
+                                control.minRecoveryTimeline(), control.timeline()));
     }
 
     /// Runs the recovery of a primary that has crashed, or was set back to a snapshot. pg_rewind
