@@ -15,7 +15,8 @@ enum Metric {
     SYNCHRONOUS_COST("what synchronous replication adds to a commit", "ms", Better.LESS, "< 10"),
     IN_PLACE("postmaster killed to writable in place", "s", Better.LESS, "<= 1.5"),
     HANDOVER("SIGTERM of the leader to writable elsewhere", "s", Better.LESS, ""),
-    FAILOVER("primary's node killed to writable elsewhere", "s", Better.LESS, "");
+    FAILOVER("primary's node killed to writable elsewhere", "s", Better.LESS, ""),
+    REJOIN("start of its agent to streaming again, by pg_rewind", "s", Better.LESS, "");
 
     enum Better {
         LESS,

@@ -98,6 +98,7 @@ final class PooledLoad {
     private void deaths(int chainPort, int times) {
         List<Double> delays = new ArrayList<>();
         List<Long> failed = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
         while (delays.size() < times) {
             TestNode leader = whole();
             int port = isTamada() ? cluster.others(leader).getFirst().poolerPort() : chainPort;
@@ -115,11 +116,13 @@ final class PooledLoad {
                                 .min()
                                 .orElseThrow());
                 all.takeFailedTransactions().forEach(sent -> failed.add((sent - died) / 1_000_000));
+                failures.addAll(all.takeFailures());
             }
             leader.start();
         }
         System.out.printf("| %d deaths of the leader's node | %d | | | |%n", times, failed.size());
         System.out.println("they began so many ms after the last SIGKILL: " + failed);
+        tell(failures);
         System.out.printf(
                 "first pooled write after the first direct one: median %.0f ms, worst %.0f ms%n",
                 Bench.median(delays), Collections.max(delays));
@@ -163,6 +166,10 @@ final class PooledLoad {
                 failures.size() - failed,
                 all.get(all.size() * 99 / 100),
                 Bench.median(longest));
+        tell(failures);
+    }
+
+    private static void tell(List<String> failures) {
         failures.stream()
                 .collect(
                         Collectors.groupingBy(

@@ -6,6 +6,7 @@ import io.tamada.chaos.cluster.Ledger;
 import io.tamada.chaos.cluster.LedgerReport;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.Rest;
+import io.tamada.chaos.cluster.Signals;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import java.io.IOException;
@@ -182,6 +183,9 @@ final class Round {
     private TestNode lose(TestNode old, Metric metric) {
         Ledger ledger = Ledger.begin(cluster, old);
         ledger.awaitAnyWriteAfter(System.nanoTime(), BOUND);
+        if (metric == Metric.FAILOVER) {
+            writeAlone(old, ledger);
+        }
         long lost = System.nanoTime();
         if (metric == Metric.HANDOVER) {
             old.stop(BOUND);
@@ -192,8 +196,21 @@ final class Round {
         long back = ledger.awaitWriteAfter(next.name(), lost, old.name(), BOUND);
         ledger.close();
         note(metric, secondsSince(lost, back));
+        long started = System.nanoTime();
         old.start();
-        return cluster.awaitOnePrimaryAndStreaming(3, BOUND);
+        TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BOUND);
+        if (metric == Metric.FAILOVER) {
+            note(Metric.REJOIN, secondsSince(started, System.nanoTime()));
+        }
+        return primary;
+    }
+
+    /// A row that no standby gets makes sure that there is something to rewind.
+    private static void writeAlone(TestNode primary, Ledger ledger) {
+        Processes.ofInstance(primary.dataDirectory()).stream()
+                .filter(pid -> Processes.title(pid).contains("walsender"))
+                .forEach(Signals.STOP::to);
+        ledger.awaitAnyWriteAfter(System.nanoTime(), BOUND);
     }
 
     private void note(Metric metric, double value) {
