@@ -72,6 +72,9 @@ public final class Wiring {
     private static final int REFUSED = 1;
     private static final int BAD_CONFIGURATION = 2;
 
+    /// The record is written twice in a change of leader, and nothing in that waits for it.
+    private static final Duration RECORD_NEWS = Duration.ofMillis(200);
+
     private final AgentSettings settings;
     private final @Nullable NodeServices node;
     private final Systemd manager = new Systemd(System.getenv());
@@ -140,7 +143,11 @@ public final class Wiring {
                 new AgentMonitoring(shared.settings, shared.clock, journal.why().terms(), poolers);
         this.record =
                 new ClusterRecordFile(
-                        beside, data, settings.scope(), settings.name(), shared.waker::wake);
+                        beside,
+                        data,
+                        settings.scope(),
+                        settings.name(),
+                        () -> shared.waker.wakeWithin(RECORD_NEWS));
         this.rest =
                 AgentApi.server(
                         shared,
@@ -339,8 +346,11 @@ public final class Wiring {
                             if (key.equals(keys.eventsChanged)) {
                                 monitoring.events().changed();
                             }
+                            if (keys.beginsRace(key, after) && postgres.observe().isStandby()) {
+                                shared.probe.demand();
+                            }
                             if (keys.wakes(settings.name(), key, before, after)) {
-                                shared.waker.wake();
+                                shared.waker.wakeWithin(keys.patience(key, after));
                             }
                         },
                         () -> {

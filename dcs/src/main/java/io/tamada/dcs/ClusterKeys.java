@@ -5,6 +5,7 @@ import io.tamada.core.membership.NodeId;
 import io.tamada.dcs.codec.MemberCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Where the keys of one cluster stand: `/NAMESPACE/SCOPE/…`, repeated slashes as one, as in
@@ -13,6 +14,13 @@ public final class ClusterKeys {
 
     private static final String MEMBERS = "members/";
     private static final String NODES = "tamada/nodes/";
+
+    /// A standby asks its server first: on an old position it would lose the race to everybody.
+    private static final Duration UNTIL_SERVER_ANSWERS = Duration.ofMillis(15);
+
+    /// Every member says that it has stopped, or streams no more, in the middle of a change of
+    /// leader. A turn for each would hold up the one for the leader key.
+    private static final Duration UNTIL_NEXT_NEWS = Duration.ofMillis(100);
 
     private final String prefix;
     final Bytes leader;
@@ -117,5 +125,20 @@ public final class ClusterKeys {
                                     || MemberCodec.differBeyondPositions(before, after));
             case String _ -> before == null || !before.equals(after);
         };
+    }
+
+    /// How long a change that [#wakes] may wait for the next turn.
+    public Duration patience(Bytes key, @Nullable Bytes after) {
+        if (after == null) {
+            return beginsRace(key, after) ? UNTIL_SERVER_ANSWERS : Duration.ZERO;
+        }
+        return nameOf(key).startsWith(MEMBERS) && !MemberCodec.isServing(after)
+                ? UNTIL_NEXT_NEWS
+                : Duration.ZERO;
+    }
+
+    /// Whether the leader key is gone by this change.
+    public boolean beginsRace(Bytes key, @Nullable Bytes after) {
+        return after == null && key.equals(leader);
     }
 }

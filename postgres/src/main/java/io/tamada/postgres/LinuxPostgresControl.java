@@ -353,7 +353,10 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     }
 
     private void seen() {
-        wake.run();
+        // The end of a stop follows at once, and a turn before it would only hold that one up.
+        if (operations.runningKind() != Kind.STOP) {
+            wake.run();
+        }
         changes.seen();
     }
 

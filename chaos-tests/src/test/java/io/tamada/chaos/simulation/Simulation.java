@@ -2,6 +2,7 @@ package io.tamada.chaos.simulation;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.ClusterKeys;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
@@ -148,17 +149,19 @@ final class Simulation {
     /// question answers it for all.
     private void announce(ClusterKeys keys, SimEtcd.Change change) {
         String key = change.key().text();
-        boolean wakesStrangers =
-                keys.wakes(STRANGER, change.key(), change.before(), change.after());
+        if (!keys.wakes(STRANGER, change.key(), change.before(), change.after())) {
+            return;
+        }
+        Duration patience = keys.patience(change.key(), change.after());
         for (Node node : world.nodes()) {
             boolean own = change.after() != null && key.endsWith("/members/" + node.name());
-            if (wakesStrangers && !own) {
-                wake(node);
+            if (!own) {
+                wake(node, patience);
             }
         }
     }
 
-    private void wake(Node node) {
+    private void wake(Node node, Duration patience) {
         long delay = world.network().delayNanos(world.network().etcd(), node.index());
         if (delay == SimNetwork.LOST
                 || wakes.nextInt(PER_THOUSAND) < world.weather().wakeLost()
@@ -167,7 +170,7 @@ final class Simulation {
         }
         world.scheduler()
                 .after(
-                        delay,
+                        delay + patience.toNanos(),
                         () -> {
                             Agent agent = node.agent();
                             if (agent != null) {

@@ -46,8 +46,7 @@ public record Snapshot(
     /// Whether the next turn may hold a race, or waits for the server: an answer of a second ago
     /// would cost it another turn.
     public boolean wantsFreshStatus() {
-        return lease instanceof LeaderLease.Vacant
-                || decision.rule() == RuleId.LEADER_NOT_READY
+        return (lease instanceof LeaderLease.Vacant && !postgres.isDown())
                 || decision.rule() == RuleId.GATE_SHUT;
     }
 }

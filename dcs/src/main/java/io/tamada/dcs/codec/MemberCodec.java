@@ -177,6 +177,14 @@ public final class MemberCodec {
         return !old.equals(now);
     }
 
+    /// Whether the record is that of a primary or of a standby that streams.
+    public static boolean isServing(Bytes value) {
+        Member member = decode(new MemberName("member"), value, _ -> {});
+        return member != null
+                && member.state() == MemberState.RUNNING
+                && (member.role() != MemberRole.REPLICA || member.saysThatItStreams());
+    }
+
     private static String withoutPositions(Bytes value) {
         StringBuilder text = new StringBuilder(value.text());
         for (String field : POSITIONS) {

@@ -87,7 +87,8 @@ public final class ServerStop {
         StopMode asked = mode.get();
         postmaster.signal(signal(asked));
         long askedNanos = System.nanoTime();
-        long toldNanos = askedNanos - PROGRESS_NANOS;
+        long toldNanos = askedNanos;
+        operation.progress(asked + " stop");
         while (!postmaster.awaitGone(ROUND)) {
             long now = System.nanoTime();
             if (asked != mode.get()) {

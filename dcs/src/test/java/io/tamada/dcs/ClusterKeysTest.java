@@ -1,0 +1,46 @@
+package io.tamada.dcs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.kv.Bytes;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ClusterKeysTest {
+
+    private final ClusterKeys keys = new ClusterKeys("service", "shop");
+
+    private Duration patience(String key, @Nullable String value) {
+        return keys.patience(
+                Bytes.utf8("/service/shop/" + key), value == null ? null : Bytes.utf8(value));
+    }
+
+    private Duration patience(String state, String role, String replication) {
+        return patience(
+                "members/b",
+                """
+                {"conn_url": "postgres://b/postgres", "api_url": "http://b/patroni",
+                 "state": "%s", "role": "%s", "replication_state": "%s"}"""
+                        .formatted(state, role, replication));
+    }
+
+    @Test
+    void whatOthersWaitForIsHeardAtOnce() {
+        assertThat(patience("leader", "b")).isZero();
+        assertThat(patience("failover", "{}")).isZero();
+        assertThat(patience("members/b", null)).isZero();
+        assertThat(patience("running", "master", "")).isZero();
+        assertThat(patience("running", "replica", "streaming")).isZero();
+    }
+
+    @Test
+    void aMemberThatServesNobodyWaitsLongerThanARace() {
+        Duration race = patience("leader", null);
+
+        assertThat(race).isPositive();
+        assertThat(patience("stopped", "replica", "")).isGreaterThan(race);
+        assertThat(patience("running", "replica", "in archive recovery")).isGreaterThan(race);
+        assertThat(patience("members/b", "no JSON")).isGreaterThan(race);
+    }
+}
