@@ -26,6 +26,16 @@ export interface Member {
   pending_restart_reason?: Record<string, { old_value: string; new_value: string }>;
 }
 
+export interface Pooler {
+  member: string;
+  access: "read-write" | "read-only";
+  state: "off" | "failing" | "paused" | "serving" | "unknown";
+  target?: string;
+  trouble?: string;
+  clients?: number;
+  waiting?: number;
+}
+
 export interface Overview {
   scope: string;
   sentence: string;
@@ -42,6 +52,7 @@ export interface Overview {
   members: Member[];
   etcd: string[];
   proxies: { address: string; age_ms: number; haproxy?: { node: string; routes: boolean; sessions: number } }[];
+  poolers?: Pooler[];
   trend: [secondsAgo: number, walPerSecond: number, lag: number][];
   tamada: { member: string; version: string; store_failure?: string; pause?: { reason?: string; until?: string } };
   membership?: { nodes: { name: string; etcd: string }[] };

@@ -10,6 +10,7 @@ import { Inspect } from "./inspect";
 import { Layers } from "./layers";
 import { type MemberChoice, Members } from "./members";
 import { Card, Dialog, duration, Mark, Time } from "./parts";
+import { Poolers } from "./poolers";
 
 const OFTEN_MS = 500;
 const SELDOM_MS = 30_000;
@@ -97,6 +98,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
         <Card title="Members">
           <Members cluster={cluster} onChoice={(what, member) => setChoice({ what, member })} />
         </Card>
+        {cluster.poolers && <Poolers poolers={cluster.poolers} />}
         <Layers cluster={cluster} />
         <div class="columns">
           <div>

@@ -17,7 +17,9 @@ const browser = await chromium.launch({
 });
 const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
 context.setDefaultTimeout(60_000);
-const demo = spawn("../tamada", ["demo", "--revive-after", "20s"], { stdio: ["ignore", "pipe", "inherit"] });
+const demo = spawn("../tamada", ["demo", "--pooling", "--revive-after", "20s"], {
+  stdio: ["ignore", "pipe", "inherit"],
+});
 const ended = once(demo, "exit");
 let printed = "";
 demo.stdout.on("data", (text) => {
@@ -110,6 +112,7 @@ async function killLeader(page: Page, leader: string) {
   const ms = Math.round(performance.now() - killed);
   console.log(`the row of a killed node changed after ${ms} ms`);
   assert.ok(ms < 2000);
+  await see(page, `${leader} read-write does not answer`);
   await page.getByRole("region", { name: "Last failover" }).getByText("promote").waitFor();
 }
 
@@ -151,6 +154,7 @@ try {
   await page.goto(address);
   await see(page, /HAProxy on .* sends writes to the primary/);
   const leader = await switchOver(page);
+  await see(page, `node3 read-write → ${leader};`);
   await killLeader(page, leader);
   await look(page, "light");
   await page.emulateMedia({ colorScheme: "dark" });

@@ -32,6 +32,7 @@ public final class AgentMonitoring implements Monitoring {
     private final EventKeeper events;
     private final NodePoolers poolers;
     private final LiveMembers live;
+    private final LivePoolers livePoolers;
     private final Trend trend = new Trend();
     private final Proxies proxies = new Proxies();
     private volatile @Nullable Meters meters;
@@ -46,7 +47,9 @@ public final class AgentMonitoring implements Monitoring {
         this.clock = clock;
         this.terms = terms;
         this.events = new EventKeeper(settings, this::delivered);
-        this.live = new LiveMembers(new WebQuestions(SettingsMapping.peers(settings.get())));
+        WebQuestions web = new WebQuestions(SettingsMapping.peers(settings.get()));
+        this.live = new LiveMembers(web, "/patroni");
+        this.livePoolers = new LivePoolers(web);
     }
 
     public EventKeeper events() {
@@ -123,6 +126,9 @@ public final class AgentMonitoring implements Monitoring {
         ArrayNode etcd = all.putArray("etcd");
         settings.get().etcd3().hosts().forEach(host -> etcd.add(host.toString()));
         proxies.write(all.putArray("proxies"), now);
+        if (turn.config().pooling().enabled()) {
+            livePoolers.write(all.putArray("poolers"), view.members());
+        }
         trend.write(all.putArray("trend"), now);
         return all.toString();
     }

@@ -19,14 +19,17 @@ final class LiveMembers {
     private record Round(long endedNanos, Map<String, WebQuestions.Outcome> answers) {}
 
     private final WebQuestions web;
+    private final String path;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile Round last = new Round(System.nanoTime() - GOOD_FOR.toNanos(), Map.of());
 
-    LiveMembers(WebQuestions web) {
+    /// @param path what each is asked for.
+    LiveMembers(WebQuestions web, String path) {
         this.web = web;
+        this.path = path;
     }
 
-    /// The last answers to `/patroni`, by name. The next round begins in the background.
+    /// The last answers, by name. The next round begins in the background.
     Map<String, WebQuestions.Outcome> latest(List<Member> members) {
         Round round = last;
         long age = System.nanoTime() - round.endedNanos();
@@ -38,7 +41,11 @@ final class LiveMembers {
 
     private void ask(List<Member> members) {
         List<WebQuestions.Outcome> said =
-                web.get(members.stream().map(Member::apiUrl).toList(), PATIENCE);
+                web.get(
+                        members.stream()
+                                .map(member -> member.apiUrl().replaceFirst("/patroni$", path))
+                                .toList(),
+                        PATIENCE);
         Map<String, WebQuestions.Outcome> answers = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
             answers.put(members.get(i).name().value(), said.get(i));

@@ -98,6 +98,11 @@ public record PoolStatus(
         return databases.values().stream().mapToLong(sums -> sums.getOrDefault(figure, 0L)).sum();
     }
 
+    /// Those that are served, and those that wait.
+    public long clients() {
+        return sum(ACTIVE) + sum(WAITING);
+    }
+
     public boolean takesClients() {
         return state == State.SERVING || state == State.PAUSED;
     }

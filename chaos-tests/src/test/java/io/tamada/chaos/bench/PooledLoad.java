@@ -105,6 +105,7 @@ final class PooledLoad {
             try (PooledClients all = new PooledClients().writing(port, 2 * QUARTER, BETWEEN);
                     Ledger direct = Ledger.begin(cluster, leader)) {
                 all.awaitAll(BOUND);
+                all.takeFailures();
                 Await.pause(Duration.ofSeconds(1));
                 long died = leader.killHard();
                 long promoted = direct.awaitAnyWriteAfter(System.nanoTime(), BOUND);

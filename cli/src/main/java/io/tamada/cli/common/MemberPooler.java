@@ -56,6 +56,6 @@ public record MemberPooler(Member member, PoolerApi.Access access, @Nullable Poo
     }
 
     public long clients() {
-        return status == null ? 0 : status.sum(PoolStatus.ACTIVE) + status.sum(PoolStatus.WAITING);
+        return status == null ? 0 : status.clients();
     }
 }

@@ -1,0 +1,56 @@
+package io.tamada.agent.monitoring;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.pooler.PoolStatus;
+import io.tamada.core.member.Member;
+import io.tamada.rest.PoolerApi;
+import io.tamada.rest.peer.WebQuestions;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The poolers of all members, for the dashboard.
+final class LivePoolers {
+
+    private final Map<PoolerApi.Access, LiveMembers> live = new EnumMap<>(PoolerApi.Access.class);
+
+    LivePoolers(WebQuestions web) {
+        for (PoolerApi.Access access : PoolerApi.Access.values()) {
+            live.put(access, new LiveMembers(web, access.path()));
+        }
+    }
+
+    /// A Patroni has none.
+    void write(ArrayNode rows, List<Member> members) {
+        List<Member> asked = members.stream().filter(Member::isTamada).toList();
+        live.forEach(
+                (access, answers) ->
+                        new TreeMap<>(answers.latest(asked))
+                                .forEach(
+                                        (name, answer) ->
+                                                describe(
+                                                        rows.addObject()
+                                                                .put("member", name)
+                                                                .put("access", access.word()),
+                                                        answer)));
+    }
+
+    private static void describe(ObjectNode row, WebQuestions.Outcome answer) {
+        PoolStatus status =
+                answer instanceof WebQuestions.Outcome.Said(_, String body)
+                        ? PoolStatus.parse(body)
+                        : null;
+        if (status == null) {
+            row.put("state", "unknown");
+            return;
+        }
+        row.put("state", status.state().name().toLowerCase(Locale.ROOT))
+                .put("target", status.target())
+                .put("trouble", status.trouble())
+                .put("clients", status.clients())
+                .put("waiting", status.sum(PoolStatus.WAITING));
+    }
+}

@@ -1,0 +1,38 @@
+// The poolers of all members: those for writers beside those for readers.
+import type { Health, Pooler } from "./api";
+import { Card, Mark } from "./parts";
+
+function describe({ state, target, trouble, clients, waiting }: Pooler): [Health, string] {
+  if (state === "unknown") return ["critical", "does not answer"];
+  if (state === "off") return ["warning", "is off"];
+  if (state === "failing") return ["critical", `fails: ${trouble}`];
+  if (state === "paused") return ["warning", `is paused; waiting: ${waiting}`];
+  return [waiting ? "warning" : "good", `→ ${target}; clients: ${clients}${waiting ? `, waiting: ${waiting}` : ""}`];
+}
+
+function Pool(pooler: Pooler) {
+  const [health, text] = describe(pooler);
+  return (
+    <li>
+      <Mark health={health} /> {pooler.member} <span class="quiet">{pooler.access}</span> {text}
+    </li>
+  );
+}
+
+export function Poolers({ poolers }: { poolers: Pooler[] }) {
+  return (
+    <Card title="Pooling">
+      <div class="columns">
+        {["read-write", "read-only"].map((kind) => (
+          <ul key={kind}>
+            {poolers
+              .filter(({ access }) => access === kind)
+              .map((pooler) => (
+                <Pool key={pooler.member} {...pooler} />
+              ))}
+          </ul>
+        ))}
+      </div>
+    </Card>
+  );
+}
