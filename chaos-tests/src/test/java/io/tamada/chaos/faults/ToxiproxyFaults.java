@@ -24,10 +24,10 @@ import org.testcontainers.utility.DockerImageName;
 /// member, and a fault is a toxic on it. Unlike a packet filter it lets connections be made.
 final class ToxiproxyFaults implements NetworkFaults {
 
-    /// Another registry or version: `-Dtamada.faults.toxiproxy=IMAGE`. With `none` packet filters
-    /// are taken at once: to find out that a Docker cannot fetch an image takes minutes.
-    private static final String IMAGE =
-            System.getProperty("tamada.faults.toxiproxy", "ghcr.io/shopify/toxiproxy:2.12.0");
+    /// It is used only where `-Dtamada.faults.toxiproxy=IMAGE` asks for it: to find out that a
+    // Docker
+    /// cannot fetch an image takes minutes.
+    private static final String IMAGE = System.getProperty("tamada.faults.toxiproxy", "none");
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -54,7 +54,7 @@ final class ToxiproxyFaults implements NetworkFaults {
             return Optional.empty();
         }
         if (IMAGE.equals("none")) {
-            return without("not wanted", reasons);
+            return without("-Dtamada.faults.toxiproxy names no image", reasons);
         }
         // Asked of Testcontainers alone, a machine without Docker gets pages of warnings.
         boolean looksThere =
