@@ -25,8 +25,7 @@ import org.testcontainers.utility.DockerImageName;
 final class ToxiproxyFaults implements NetworkFaults {
 
     /// It is used only where `-Dtamada.faults.toxiproxy=IMAGE` asks for it: to find out that a
-    // Docker
-    /// cannot fetch an image takes minutes.
+    /// Docker cannot fetch an image takes minutes.
     private static final String IMAGE = System.getProperty("tamada.faults.toxiproxy", "none");
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);
