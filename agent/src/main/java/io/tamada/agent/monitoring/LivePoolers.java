@@ -23,19 +23,16 @@ final class LivePoolers {
         }
     }
 
-    /// A Patroni has none.
+    /// Members that run Patroni have no poolers, and are not asked.
     void write(ArrayNode rows, List<Member> members) {
         List<Member> asked = members.stream().filter(Member::isTamada).toList();
-        live.forEach(
-                (access, answers) ->
-                        new TreeMap<>(answers.latest(asked))
-                                .forEach(
-                                        (name, answer) ->
-                                                describe(
-                                                        rows.addObject()
-                                                                .put("member", name)
-                                                                .put("access", access.word()),
-                                                        answer)));
+        for (var kind : live.entrySet()) {
+            for (var answer : new TreeMap<>(kind.getValue().latest(asked)).entrySet()) {
+                ObjectNode row = rows.addObject();
+                row.put("member", answer.getKey()).put("access", kind.getKey().word());
+                describe(row, answer.getValue());
+            }
+        }
     }
 
     private static void describe(ObjectNode row, WebQuestions.Outcome answer) {
