@@ -10,6 +10,7 @@ import io.tamada.core.order.PoolerPause;
 import io.tamada.core.port.Poolers;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.postgres.pooler.LongTransactions;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.rest.control.Body;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public final class PlannedPause implements Poolers {
 
     private final MemberName self;
     private final PoolerPeers peers;
-    private final PooledServer server;
+    private final LongTransactions transactions;
     private final TimeSource clock;
     private final Runnable wake;
     private volatile @Nullable Snapshot turn;
@@ -48,7 +49,7 @@ public final class PlannedPause implements Poolers {
             Runnable wake) {
         this.self = self;
         this.peers = peers;
-        this.server = server;
+        this.transactions = new LongTransactions(server.settings(), server.sessions());
         this.clock = clock;
         this.wake = wake;
     }
@@ -128,7 +129,7 @@ public final class PlannedPause implements Poolers {
         }
 
         private String tell() {
-            List<String> old = leads ? server.transactionsOlderThan(budget) : List.of();
+            List<String> old = leads ? longTransactions() : List.of();
             if (!old.isEmpty()) {
                 return refuse(old);
             }
@@ -145,7 +146,7 @@ public final class PlannedPause implements Poolers {
                     paused.values().stream().allMatch(said -> said.path("drained").asBoolean());
             if (leads && !drained) {
                 var _ = peers.ask(there, step("resume"), ANSWERS_WITHIN);
-                return refuse(server.transactionsOlderThan(budget));
+                return refuse(longTransactions());
             }
             ended("pause");
             decide(null);
@@ -165,6 +166,13 @@ public final class PlannedPause implements Poolers {
                     + (missed.isEmpty()
                             ? ""
                             : " The poolers of " + missed + " could not be paused.");
+        }
+
+        private List<String> longTransactions() {
+            return transactions.olderThan(budget).stream()
+                    .limit(3)
+                    .map(LongTransactions.Transaction::description)
+                    .toList();
         }
 
         private synchronized String summary(Collection<JsonNode> waits) {

@@ -83,27 +83,6 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
         }
     }
 
-    /// Whose transactions are older than this, the oldest first; none when the server does not
-    /// tell.
-    public List<String> transactionsOlderThan(Duration age) {
-        try (Connection session = session(null)) {
-            return rows(
-                            session,
-                            """
-                SELECT concat('pid ', pid, ' of ', usename, ' in ', datname, ' (', nullif(application_name, '') || ', ',
-                              state, ', for ', round(extract(epoch FROM now() - xact_start)), ' s)')
-                FROM pg_stat_activity
-                WHERE backend_type = 'client backend' AND application_name <> 'tamada' AND now() - xact_start > interval '%d ms'
-                ORDER BY xact_start LIMIT 3"""
-                                    .formatted(age.toMillis()))
-                    .stream()
-                    .map(List::getFirst)
-                    .toList();
-        } catch (SQLException untold) {
-            return List.of();
-        }
-    }
-
     Connection session(@Nullable String database) throws SQLException {
         return sessions.local(
                 settings.roles().superuser(), Sessions.Kind.ORDINARY, PATIENCE, database);
