@@ -17,7 +17,7 @@ final class Binaries {
     /// for Red Hat's.
     private static final List<String> VERSIONED = List.of("/usr/lib/postgresql", "/usr");
 
-    private static final int OLDEST_POSTGRES = 15;
+    private static final int OLDEST_POSTGRES = 13;
 
     private Binaries() {}
 

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The program under test. Both take one Patroni YAML file as their last argument, and the
 /// process that is started is the agent itself.
@@ -38,7 +39,20 @@ public record AgentProgram(String name, List<String> line, Launched.As user) {
     }
 
     public static Path patroniPath() {
-        return Path.of(System.getProperty("tamada.patroni", "/usr/bin/patroni"));
+        return Path.of(System.getProperty("tamada.patroni", installed("patroni")));
+    }
+
+    /// The path of one of Patroni's programs: from the distribution's package, or else from pip.
+    public static String installed(String program) {
+        String directories =
+                "/usr/bin:%s:/usr/local/bin:%s/.local/bin"
+                        .formatted(System.getenv("PATH"), System.getProperty("user.home"));
+        return Stream.of(directories.split(":", -1))
+                .map(directory -> Path.of(directory, program))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
+                .findFirst()
+                .orElse("/usr/bin/" + program);
     }
 
     /// The first number of that Patroni's version.

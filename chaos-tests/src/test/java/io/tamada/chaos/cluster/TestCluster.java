@@ -250,7 +250,8 @@ public final class TestCluster implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         return operator(
-                List.of("/usr/bin/patronictl", "-c", config.toString(), command), arguments);
+                List.of(AgentProgram.installed("patronictl"), "-c", config.toString(), command),
+                arguments);
     }
 
     /// Runs a command of `./tamada` with the configuration file of a node.

@@ -33,7 +33,9 @@ record Operator(String name, List<String> line) {
     static Operator patronictl() {
         return new Operator(
                 "patronictl",
-                List.of(System.getProperty("tamada.patronictl", "/usr/bin/patronictl")));
+                List.of(
+                        System.getProperty(
+                                "tamada.patronictl", AgentProgram.installed("patronictl"))));
     }
 
     static Operator tamada() {
