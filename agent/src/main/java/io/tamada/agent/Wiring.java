@@ -51,6 +51,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,23 +102,33 @@ public final class Wiring {
     /// @return the exit code of the process.
     public static int run(
             AgentSettings settings, @Nullable Path configFile, @Nullable NodeServices node) {
+        return run(settings, configFile, node, _ -> {});
+    }
+
+    /// @param observer receives the result of every cycle of the HA loop, and must not block.
+    public static int run(
+            AgentSettings settings,
+            @Nullable Path configFile,
+            @Nullable NodeServices node,
+            Consumer<Snapshot> observer) {
         Path programs = StartCheck.programs(settings);
         return programs == null
                 ? BAD_CONFIGURATION
-                : new Wiring(settings, configFile, programs, node).run();
+                : new Wiring(settings, configFile, programs, node, observer).run();
     }
 
     private Wiring(
             AgentSettings settings,
             @Nullable Path configFile,
             Path programs,
-            @Nullable NodeServices node) {
+            @Nullable NodeServices node,
+            Consumer<Snapshot> observer) {
         Path data = settings.postgresql().dataDirectory();
         Path beside = PostgresSettings.beside(data);
         this.settings = settings;
         this.startedWith = settings;
         this.node = node;
-        this.shared = new Shared(settings, this::observed);
+        this.shared = new Shared(settings, observer.andThen(this::observed));
         this.reload = new Reload(settings, configFile, this::takeOver);
         this.postgres =
                 new LinuxPostgresControl(

@@ -153,9 +153,30 @@ public final class NodeCertificates {
     ///
     /// @param host where others reach this node.
     public boolean renewFor(String host) throws IOException, InterruptedException {
+        return renew(addresses(host));
+    }
+
+    /// As [#renewFor(String)], and replaces the additional names for this and every later renewal.
+    public synchronized boolean renewFor(String host, AdditionalNames additional)
+            throws IOException, InterruptedException {
+        AdditionalNames before = additionalNames();
+        boolean dropsName = before != null && !additional.all().containsAll(before.all());
+        List<String> names = addresses(host);
+        names.addAll(additional.all());
+        boolean isNew = renew(names, dropsName);
+        additional.write(directory);
+        return isNew;
+    }
+
+    /// Returns null if no additional names were set yet.
+    public @Nullable AdditionalNames additionalNames() throws IOException {
+        return AdditionalNames.read(directory);
+    }
+
+    private static List<String> addresses(String host) {
         List<String> names = new ArrayList<>(OwnAddresses.all(host));
         names.add(host);
-        return renew(names);
+        return names;
     }
 
     /// Makes what is missing, what ends soon, and what lacks one of these names.
@@ -165,9 +186,20 @@ public final class NodeCertificates {
     /// @throws IOException with a sentence for people; the files are as they were.
     public synchronized boolean renew(Collection<String> hosts)
             throws IOException, InterruptedException {
+        List<String> names = new ArrayList<>(hosts);
+        AdditionalNames additional = additionalNames();
+        if (additional != null) {
+            names.addAll(additional.all());
+        }
+        return renew(names, /* force= */ false);
+    }
+
+    /// @param force whether to replace a certificate that is still good.
+    private boolean renew(Collection<String> hosts, boolean force)
+            throws IOException, InterruptedException {
         Set<String> names = new TreeSet<>(OF_EVERY_NODE);
         names.addAll(hosts);
-        if (authorityKey != null && isGood(names)) {
+        if (!force && authorityKey != null && isGood(names)) {
             return false;
         }
         Files.createDirectories(
@@ -175,13 +207,14 @@ public final class NodeCertificates {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Path work = Files.createTempDirectory(directory, "work-");
         try {
-            return make(work, names);
+            return make(work, names, force);
         } finally {
             DurableFiles.deleteTree(work);
         }
     }
 
-    private boolean make(Path work, Set<String> names) throws IOException, InterruptedException {
+    private boolean make(Path work, Set<String> names, boolean force)
+            throws IOException, InterruptedException {
         OpenSsl tool = new OpenSsl(openssl, work);
         String key = authorityKey == null ? secret.authorityKey(tool) : authorityKey;
         authorityKey = key;
@@ -198,7 +231,11 @@ public final class NodeCertificates {
                                 + " -startdate 20200101000000Z -enddate 21000101000000Z");
         String authority = Files.readString(work.resolve("ca.pem"));
         boolean isSame = isAuthority(work.resolve("ca.pem"));
-        if (isSame && isGood(names)) {
+        if (isSame) {
+            // Earlier releases wrote the file for its owner only.
+            publishAuthority();
+        }
+        if (!force && isSame && isGood(names)) {
             return false;
         }
         Instant now = clock.instant();
@@ -220,13 +257,19 @@ public final class NodeCertificates {
                         + Files.readString(work.resolve("node.key"));
         if (!isSame) {
             boolean _ = DurableFiles.replace(authority(), authority);
+            publishAuthority();
         }
         boolean isNew = DurableFiles.replace(identity(), identity);
         LOG.info(
-                "made a certificate for this node, good for {} days, for {}",
+                "issued a certificate for this node, valid for {} days, with the names {}",
                 LIFETIME.toDays(),
                 names);
         return isNew;
+    }
+
+    /// The CA certificate is public, and a copy of the file keeps its mode.
+    private void publishAuthority() throws IOException {
+        Files.setPosixFilePermissions(authority(), PosixFilePermissions.fromString("rw-r--r--"));
     }
 
     /// Whether the authority on disk has this one's key: it may sign itself otherwise each time.
@@ -242,7 +285,7 @@ public final class NodeCertificates {
         StringBuilder text = new StringBuilder();
         int number = 0;
         for (String name : names) {
-            if (!name.matches("[A-Za-z0-9_.:-]+")) {
+            if (!name.matches("(\\*\\.)?[A-Za-z0-9_.:-]+")) {
                 throw new IllegalArgumentException("no host: '" + name + "'");
             }
             text.append(isAddress(name) ? "IP." : "DNS.").append(++number).append(" = ");

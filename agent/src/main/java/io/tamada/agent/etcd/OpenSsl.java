@@ -41,7 +41,7 @@ final class OpenSsl {
             process = builder.start();
         } catch (IOException missing) {
             throw new IOException(
-                    "the program openssl is needed to make etcd's certificates and was not found in"
+                    "the program openssl is needed to issue certificates and was not found in"
                             + " PATH; install it (Debian: apt-get install openssl)",
                     missing);
         }

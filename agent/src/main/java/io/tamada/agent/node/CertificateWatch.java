@@ -1,7 +1,6 @@
 package io.tamada.agent.node;
 
 import io.tamada.agent.etcd.NodeCertificates;
-import io.tamada.postgres.os.PosixKill;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
@@ -18,7 +17,7 @@ final class CertificateWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
 
     /// Clocks are set, and machines sleep for weeks.
-    private static final Duration EVERY = Duration.ofMinutes(1);
+    static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private final NodeCertificates certificates;
     private final Runnable renewed;
@@ -34,43 +33,26 @@ final class CertificateWatch {
         this.inUse = madeAt();
     }
 
-    /// For an agent whose etcd others run: looks as long as this process lives, and tells the agent
-    /// by SIGHUP, to which it listens long before the first look.
-    static void runAlone(NodeCertificates certificates, String host) {
-        CertificateWatch watch =
-                new CertificateWatch(
-                        certificates,
-                        () -> {
-                            PosixKill.Sent _ =
-                                    PosixKill.signal(
-                                            ProcessHandle.current().pid(), PosixKill.SIGHUP);
-                        });
-        Thread.ofPlatform()
-                .name("certificates")
-                .daemon()
-                .start(
-                        () -> {
-                            try {
-                                while (true) {
-                                    Thread.sleep(EVERY);
-                                    watch.look(host);
-                                }
-                            } catch (InterruptedException told) {
-                                Thread.currentThread().interrupt();
-                            }
-                        });
+    /// One attempt to bring the certificate up to date.
+    interface Renewal {
+        void run() throws IOException, InterruptedException;
     }
 
     /// @param host where others reach this node.
     void look(String host) throws InterruptedException {
         Long last = lookedAtNanos;
-        if (last != null && System.nanoTime() - last < EVERY.toNanos()) {
+        if (last != null && System.nanoTime() - last < INTERVAL.toNanos()) {
             return;
         }
         lookedAtNanos = System.nanoTime();
+        check(() -> certificates.renewFor(host));
+    }
+
+    /// Runs the renewal, logs a new failure, and reports a certificate that has changed.
+    void check(Renewal renewal) throws InterruptedException {
         String failure = null;
         try {
-            boolean _ = certificates.renewFor(host);
+            renewal.run();
         } catch (IOException failed) {
             failure = failed.getMessage();
         }

@@ -13,6 +13,7 @@ import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.os.FileFailure;
+import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,13 +44,19 @@ public final class ConfiguredNode {
             Files.createDirectories(place.path());
             NodeCertificates certificates = NodeProcess.certificates(settings, Signatures.P256);
             NodeAddress address = ConfigurationWriter.guess(settings, null);
+            CertificateNameWatch names =
+                    new CertificateNameWatch(
+                            certificates,
+                            address.host(),
+                            new HostNames.OfMachine(agent),
+                            () -> LastKnownConfig.of(agent).tlsNames());
             // PostgreSQL does not start without the files that its configuration names.
             if (!certificates.areValid()) {
-                boolean _ = certificates.renewFor(address.host());
+                names.issue();
             }
+            names.start(ConfiguredNode::reloadAgent);
             if (!node.runsEtcd()) {
-                CertificateWatch.runAlone(certificates, address.host());
-                return Wiring.run(agent, file, null);
+                return Wiring.run(agent, file, null, names::observed);
             }
             VolumeFiles files = new VolumeFiles(place.path());
             LastLife last = LastLife.of(files, files.identity());
@@ -64,7 +71,9 @@ public final class ConfiguredNode {
                                     ? List.of(EtcdUrls.client(address, /* tls= */ true))
                                     : last.urls());
             return NodeProcess.run(
-                    new NodeProcess.Parts(settings, files, certificates, begun), writer, file);
+                    new NodeProcess.Parts(settings, files, certificates, begun, names::observed),
+                    writer,
+                    file);
         } catch (IOException failure) {
             LOG.error("{}", FileFailure.text(failure));
             return 1;
@@ -72,6 +81,11 @@ public final class ConfiguredNode {
             Thread.currentThread().interrupt();
             return 1;
         }
+    }
+
+    /// The agent has installed its handler for SIGHUP before the first check of the certificate.
+    private static void reloadAgent() {
+        PosixKill.Sent _ = PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGHUP);
     }
 
     private static NodeSettings settings(

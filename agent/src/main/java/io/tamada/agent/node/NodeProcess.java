@@ -11,6 +11,7 @@ import io.tamada.agent.run.UncaughtFailure;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.agent.settings.SettingsResult;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
 import io.tamada.postgres.os.FileFailure;
@@ -22,6 +23,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +82,7 @@ public final class NodeProcess {
                                                 .isDone()
                                 ? Wiring.run(agent, container.configuration(), null)
                                 : run(
-                                        new Parts(settings, files, certificates, agent),
+                                        new Parts(settings, files, certificates, agent, _ -> {}),
                                         new ConfigurationWriter(settings, file),
                                         container.configuration());
                     }
@@ -120,11 +122,13 @@ public final class NodeProcess {
     /// What a whole node is made of.
     ///
     /// @param agent where etcd is, and how members are asked, stand in it.
+    /// @param observer receives the result of every cycle of the HA loop.
     record Parts(
             NodeSettings settings,
             VolumeFiles files,
             NodeCertificates certificates,
-            AgentSettings agent) {}
+            AgentSettings agent,
+            Consumer<Snapshot> observer) {}
 
     /// Runs the agent with a node around it.
     ///
@@ -143,7 +147,7 @@ public final class NodeProcess {
                         parts.settings().secret().derived("mark").reveal(),
                         writer.guess(null).host());
         try (WholeNode node = new WholeNode(parts, key, writer)) {
-            int code = Wiring.run(parts.agent(), configuration, node);
+            int code = Wiring.run(parts.agent(), configuration, node, parts.observer());
             return code == 0 && !node.stop() ? HAS_STAYED : code;
         }
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.codec.TlsNames;
 import io.tamada.dcs.codec.Warnings;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.postgres.hooks.Scripts;
@@ -67,6 +68,7 @@ final class DynamicCheck {
                 // Of a pause that has begun.
                 "pause_reason",
                 "pause_until");
+        ours.ignore(TlsNames.KEY);
         Section pooling = ours.section("pooling");
         pooling.ignore(
                 "enabled",

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rejoin settings of the way back, under `tamada`.
 /// @param restartsInPlace whether a primary that has died starts again though a synchronous standby
 ///     could take over.
+/// @param tlsNames host names and addresses that every node includes in its certificate.
 /// @param postgres settings under `postgresql`.
 /// @param json the document as it was read, for those who show it.
 @RecordBuilder
@@ -48,6 +49,7 @@ public record ClusterConfig(
         Rejoin rejoin,
         PoolingSettings pooling,
         boolean restartsInPlace,
+        List<String> tlsNames,
         PostgresPart postgres,
         String json)
         implements ClusterConfigBuilder.With {
@@ -153,6 +155,7 @@ public record ClusterConfig(
                     Rejoin.DEFAULTS,
                     PoolingSettings.OFF,
                     false,
+                    List.of(),
                     PostgresPart.DEFAULTS,
                     "{}");
 

@@ -73,6 +73,7 @@ public final class ClusterConfigCodec {
                                         "rejoin_patience", absent.rejoin().patience())))
                 .pooling(pooling(ours.section("pooling")))
                 .restartsInPlace(ours.truth("restart_in_place", absent.restartsInPlace()))
+                .tlsNames(ours.tlsNames(TlsNames.KEY))
                 .postgres(postgres(json.get("postgresql"), warnings))
                 .json(value.text())
                 .build();

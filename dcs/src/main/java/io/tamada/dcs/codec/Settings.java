@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -176,6 +177,40 @@ final class Settings {
             text = text.substring(0, LONGEST_TEXT) + "...";
         }
         return text.isEmpty() ? null : text;
+    }
+
+    /// A list of names, or one text with commas. An invalid name does not affect the others.
+    List<String> tlsNames(String key) {
+        JsonNode node = json.get(key);
+        if (node == null || node.isNull()) {
+            return List.of();
+        }
+        List<String> written = new ArrayList<>();
+        for (JsonNode item : node.isArray() ? node : List.of(node)) {
+            if (item.isTextual()) {
+                written.addAll(TlsNames.split(item.textValue()));
+            } else {
+                say(key, item, TlsNames.EXPECTED, "the other names");
+            }
+        }
+        if (written.size() > TlsNames.MAXIMUM_COUNT) {
+            say(
+                    key,
+                    node,
+                    "at most " + TlsNames.MAXIMUM_COUNT + " names",
+                    "the first " + TlsNames.MAXIMUM_COUNT);
+            written.subList(TlsNames.MAXIMUM_COUNT, written.size()).clear();
+        }
+        List<String> names = new ArrayList<>();
+        for (String text : written) {
+            String name = TlsNames.normalized(text);
+            if (name == null) {
+                say(key, json.textNode(text), TlsNames.EXPECTED, "the other names");
+            } else {
+                names.add(name);
+            }
+        }
+        return List.copyOf(names);
     }
 
     /// As it is written; null when there is none.
