@@ -294,7 +294,8 @@ public final class Facts {
                 "2026-01-01 00:00:00+00",
                 ServerStatus.Synchronous.NONE,
                 false,
-                ServerStatus.Replay.UNDER_WAY);
+                ServerStatus.Replay.UNDER_WAY,
+                ServerStatus.ReplayWait.NONE);
     }
 
     public static ServerProcess answering(ServerStatus status) {

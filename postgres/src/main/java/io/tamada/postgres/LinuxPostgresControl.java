@@ -258,7 +258,8 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                         ? ServerStart.trouble(operations.observe())
                         : streams.trouble(),
                 streams.remote(),
-                leader.told());
+                leader.told(),
+                instance.monitor().applyDelay().value());
     }
 
     @Override

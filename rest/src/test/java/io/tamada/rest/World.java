@@ -302,7 +302,8 @@ public final class World implements TimeSource {
                 "2026-01-02 03:04:05.678901+00",
                 synchronous,
                 false,
-                ServerStatus.Replay.UNDER_WAY);
+                ServerStatus.Replay.UNDER_WAY,
+                ServerStatus.ReplayWait.NONE);
     }
 
     public ServerStatus standbyStatus() {
@@ -326,7 +327,8 @@ public final class World implements TimeSource {
                 "2026-01-02 03:04:05.678901+00",
                 synchronous,
                 false,
-                replaysOwn ? ServerStatus.Replay.OWN : ServerStatus.Replay.UNDER_WAY);
+                replaysOwn ? ServerStatus.Replay.OWN : ServerStatus.Replay.UNDER_WAY,
+                ServerStatus.ReplayWait.NONE);
     }
 
     public RestSettings settings() {

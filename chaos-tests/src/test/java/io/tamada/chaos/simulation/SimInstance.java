@@ -318,7 +318,8 @@ final class SimInstance {
                 Trace.seconds(startedAtNanos),
                 synchronous.status(),
                 false,
-                ServerStatus.Replay.UNDER_WAY);
+                ServerStatus.Replay.UNDER_WAY,
+                ServerStatus.ReplayWait.NONE);
     }
 
     List<SimInstance> followers() {

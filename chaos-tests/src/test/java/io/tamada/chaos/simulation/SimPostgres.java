@@ -67,7 +67,13 @@ final class SimPostgres implements PostgresControl {
     private RecoveryProgress recoveryProgress() {
         RecoveryProgress seen = instance.recoveryProgress();
         return new RecoveryProgress(
-                seen.progressCounter(), seen.hasLed(), seen.restores(), seen.trouble(), null, told);
+                seen.progressCounter(),
+                seen.hasLed(),
+                seen.restores(),
+                seen.trouble(),
+                null,
+                told,
+                seen.applyDelay());
     }
 
     /// Asks a server for its timeline, in the replication protocol.

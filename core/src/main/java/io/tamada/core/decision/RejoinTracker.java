@@ -64,7 +64,10 @@ public final class RejoinTracker {
         }
         Lsn leader = view == null ? null : view.leaderPosition();
         Lag lag =
-                status == null || !status.inRecovery() || leader == null
+                status == null
+                                || !status.inRecovery()
+                                || status.replayWaitsOnPurpose()
+                                || leader == null
                         ? null
                         : Lag.after(
                                 rejoinState.lag(),
@@ -93,8 +96,8 @@ public final class RejoinTracker {
         }
         return switch (postgres.process()) {
             case ServerProcess.Answering(ServerStatus status) ->
-                    status.inRecovery() && !status.streaming()
-                            ? new Progress.Sight(RECEIPT, status.position().value())
+                    status.inRecovery() && !status.streaming() && !status.replayWaitsOnPurpose()
+                            ? new Progress.Sight(RECEIPT, receivedAndReplayed(status))
                             : null;
             case ServerProcess.NotAnswering(_, boolean stopping, _) -> {
                 if (stopping) {
@@ -104,6 +107,13 @@ public final class RejoinTracker {
             }
             case ServerProcess.Down _ -> null;
         };
+    }
+
+    /// Grows when either position advances. A standby asks for more WAL only after it has replayed
+    /// what it has, so replaying a backlog is progress too.
+    private static long receivedAndReplayed(ServerStatus status) {
+        return status.position().value()
+                + (status.replayed() == null ? 0 : status.replayed().value());
     }
 
     /// Of the step that the member is at now, from 1.

@@ -41,6 +41,7 @@ final class SlotRules {
         SortedMap<String, Logical> copies = follows ? SlotCopying.due(facts) : new TreeMap<>();
         if (leader != null
                 && !copies.isEmpty()
+                && !wouldEndReplayWait(status)
                 && seen.postgres().storage().whyNoPrimary() == null
                 && !isAnothersTurn(seen, view)) {
             List<Action> plan = new ArrayList<>(usual.plan());
@@ -58,6 +59,13 @@ final class SlotRules {
             return decision;
         }
         return decision.planning(Plans.instance(new PostgresCommand.AskSlots(leader)));
+    }
+
+    /// Copying slots restarts the standby, which resumes a paused replay and cancels the query that
+    /// replay waits for. An apply delay survives a restart.
+    private static boolean wouldEndReplayWait(ServerStatus status) {
+        return status.replayWaitsOnPurpose()
+                && status.replayWait() != ServerStatus.ReplayWait.APPLY_DELAY;
     }
 
     /// What a standby asks its leader while it may change nothing: a copy that is not known to be

@@ -71,7 +71,10 @@ final class StandbyRules {
         }
         LeaderSource.Target target = leader.target(seen);
         boolean right = Objects.equals(target.upstream(), status.upstream());
-        String hopeless = right ? StandbyStall.hopeless(seen, leader.view(), status) : null;
+        String hopeless =
+                right && !status.replayWaitsOnPurpose()
+                        ? StandbyStall.hopeless(seen, leader.view(), status)
+                        : null;
         String waits = status.whyReplayWaits();
         if (waits != null) {
             return startAnew(seen, StopMode.FAST, waits);
@@ -85,6 +88,12 @@ final class StandbyRules {
                     .asUsual();
         }
         RewindCheck check = RewindCheck.ofStandby(status, leader.timeline(), leader.history());
+        if (status.replayWaitsOnPurpose()
+                && check != RewindCheck.DIVERGED
+                && right
+                && target.upstream() != null) {
+            return whileReplayWaits(seen, target, status);
+        }
         boolean isStuck =
                 right
                         && isRefusedBy(target, seen.postgres().recoveryProgress().trouble())
@@ -140,6 +149,17 @@ final class StandbyRules {
                                 Plans.instance(new PostgresCommand.Follow(target.upstream()))),
                         Plans.shorter(Plans.loopWait(seen), UNSETTLED))
                 .rejoining(seen, target.upstream() == null ? null : RejoinTracker.receiving(seen));
+    }
+
+    /// The standby connects to its upstream by itself when replay needs more WAL. A restart would
+    /// not end an apply delay, and would cancel a pause or the conflicting query.
+    private static Decision whileReplayWaits(
+            Observation seen, LeaderSource.Target target, ServerStatus status) {
+        return new Decision(
+                RuleId.FOLLOWING,
+                target.name() + ", not streaming while " + status.replayWait().description(),
+                Plans.alive(seen),
+                Plans.loopWait(seen));
     }
 
     /// What is known of the trouble may be of a former upstream.

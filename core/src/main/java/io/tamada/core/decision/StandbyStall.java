@@ -67,7 +67,7 @@ final class StandbyStall {
                 && seen.postgres().recoveryProgress().trouble() == null
                 && seen.postgres().recoveryProgress().progressCounter() >= 0
                 && status.position().isBefore(view.leaderPosition())
-                && progress.isStalled(seen.now(), seen.config().rejoin().patience());
+                && progress.isStalled(seen.now(), replayTimeout(seen));
     }
 
     /// A server that is down and that only a new copy can help; null when it may be started.
@@ -98,8 +98,23 @@ final class StandbyStall {
     /// Whether what is under way has not moved for too long.
     static boolean isStalled(Observation seen) {
         Progress progress = seen.memory().rejoinState().progress();
-        return progress != null
-                && !progress.isOf(RejoinTracker.RECEIPT)
-                && progress.isStalled(seen.now(), seen.config().rejoin().patience());
+        if (progress == null || progress.isOf(RejoinTracker.RECEIPT)) {
+            return false;
+        }
+        boolean replays =
+                seen.postgres().operation() instanceof Operation.Running running
+                        ? running.kind() == Operation.Kind.START_AS_STANDBY
+                        : progress.isOf(RejoinTracker.START) && !seen.postgres().mayBePrimary();
+        return progress.isStalled(
+                seen.now(), replays ? replayTimeout(seen) : seen.config().rejoin().patience());
+    }
+
+    /// How long replay may stand still. A standby that the agent cannot query does not report that
+    /// it waits for `recovery_min_apply_delay`, so the delay is always added.
+    private static Duration replayTimeout(Observation seen) {
+        return seen.config()
+                .rejoin()
+                .patience()
+                .plus(seen.postgres().recoveryProgress().applyDelay());
     }
 }

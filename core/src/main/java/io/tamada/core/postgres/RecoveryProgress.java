@@ -1,5 +1,6 @@
 package io.tamada.core.postgres;
 
+import java.time.Duration;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// @param remote the cluster that this one follows; null when it follows none, or that one has not
 ///     been asked since it matters.
 /// @param leader what the leader's server has said of its timeline; null when it was not asked.
+/// @param applyDelay the last known value of `recovery_min_apply_delay`, wherever it is set.
 public record RecoveryProgress(
         long progressCounter,
         boolean hasLed,
         boolean restores,
         @Nullable Trouble trouble,
         @Nullable Remote remote,
-        @Nullable Told leader) {
+        @Nullable Told leader,
+        Duration applyDelay) {
 
     /// Of an instance whose leader was not asked for its timeline.
     public RecoveryProgress(
@@ -30,7 +33,7 @@ public record RecoveryProgress(
             boolean restores,
             @Nullable Trouble trouble,
             @Nullable Remote remote) {
-        this(progressCounter, hasLed, restores, trouble, remote, null);
+        this(progressCounter, hasLed, restores, trouble, remote, null, Duration.ZERO);
     }
 
     /// Of an instance whose cluster follows no other one.

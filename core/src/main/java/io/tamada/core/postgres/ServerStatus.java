@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param synchronous what is in force of synchronous replication.
 /// @param decodes whether its WAL holds what logical slots need (`wal_level`).
 /// @param replay standby: how far it has got with the WAL that it has.
+/// @param replayWait standby: why its replay waits on purpose at this moment.
 @RecordBuilder
 public record ServerStatus(
         Monotonic askedAt,
@@ -49,8 +50,29 @@ public record ServerStatus(
         String postmasterStart,
         Synchronous synchronous,
         boolean decodes,
-        Replay replay)
+        Replay replay,
+        ReplayWait replayWait)
         implements ServerStatusBuilder.With {
+
+    /// A wait of the startup process that the operator has asked for. PostgreSQL does not start a
+    /// WAL receiver during such a wait, so a standby that has lost its connection does not stream
+    /// until the wait ends.
+    public enum ReplayWait {
+        NONE(""),
+        APPLY_DELAY("replay is waiting for recovery_min_apply_delay"),
+        PAUSE("replay is paused until pg_wal_replay_resume() is called"),
+        RECOVERY_CONFLICT("replay is waiting for a query that conflicts with recovery");
+
+        private final String description;
+
+        ReplayWait(String description) {
+            this.description = description;
+        }
+
+        public String description() {
+            return description;
+        }
+    }
 
     /// The startup process's work on the WAL that is there.
     public enum Replay {
@@ -83,6 +105,10 @@ public record ServerStatus(
         return replay == Replay.OWN;
     }
 
+    public boolean replayWaitsOnPurpose() {
+        return replayWait != ReplayWait.NONE;
+    }
+
     public boolean pendingRestart() {
         return restart.needed();
     }
@@ -91,7 +117,7 @@ public record ServerStatus(
     /// pauses its replay, and goes on streaming (manual, "Hot Standby": "Administrator's
     /// Overview"). Only a restart helps; null where it is not paused for that.
     public @Nullable String whyReplayWaits() {
-        if (!replayPaused) {
+        if (!replayPaused || replayWait == ReplayWait.PAUSE) {
             return null;
         }
         for (Map.Entry<String, PendingRestart.Change> change : restart.changes().entrySet()) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing that only this member has is ever removed without a setting that says so. What counts
 /// as such: the data of a primary, and WAL that is not known to be a part of the leader's line.
-/// The rest is a prefix of what the leader has, and a copy of the leader loses nothing.
+/// The rest is a prefix of what the leader has, and a copy of the leader loses nothing,
+/// except on a delayed standby, whose purpose is to hold an earlier state.
 public final class RebuildCheck {
 
     private static final String BY_HAND =
@@ -35,6 +36,10 @@ public final class RebuildCheck {
             return "%d new copies in a row have never streamed, and another one would fail like them: look into the server's log"
                             .formatted(rejoinState.copies().inARow())
                     + BY_HAND;
+        }
+        if (recoveryProgress.applyDelay().isPositive()) {
+            return "it is a delayed standby (recovery_min_apply_delay), and a new clone would discard the"
+                    + " earlier state of the data that it holds: run tamada reinit to clone it again";
         }
         boolean isAllowedAll =
                 settings.removeDataDirectoryOnRewindFailure()

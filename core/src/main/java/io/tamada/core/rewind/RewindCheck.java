@@ -91,9 +91,9 @@ public enum RewindCheck {
         return switch (status.replay()) {
             case OWN -> UNKNOWN;
             // WAL received beyond the switch point may be half a record, which every server
-            // forgets.
-            case UNDER_WAY -> status.position().isAfter(switchPoint) ? UNKNOWN : ON_LINE;
-            case HELD_BACK -> status.position().isAfter(switchPoint) ? DIVERGED : ON_LINE;
+            // forgets. A standby whose replay is held back has not applied that WAL, and keeps its
+            // data until it has.
+            case UNDER_WAY, HELD_BACK -> status.position().isAfter(switchPoint) ? UNKNOWN : ON_LINE;
             case COMPLETE -> ON_LINE;
         };
     }

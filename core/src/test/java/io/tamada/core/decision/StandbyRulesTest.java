@@ -1,5 +1,6 @@
 package io.tamada.core.decision;
 
+import java.time.Duration;
 import static io.tamada.core.Facts.A;
 import static io.tamada.core.Facts.AT_B;
 import static io.tamada.core.Facts.AT_C;
@@ -108,7 +109,13 @@ class StandbyRulesTest {
 
     private static RecoveryProgress told(RecoveryProgress.Remote answer) {
         return new RecoveryProgress(
-                7, false, false, null, null, new RecoveryProgress.Told(AT_B, answer));
+                7,
+                false,
+                false,
+                null,
+                null,
+                new RecoveryProgress.Told(AT_B, answer),
+                Duration.ZERO);
     }
 
     @Test

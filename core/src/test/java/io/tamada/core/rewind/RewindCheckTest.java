@@ -129,7 +129,8 @@ class RewindCheckTest {
         assertThat(
                         RewindCheck.ofStandby(
                                 replaying(status, Replay.HELD_BACK), timeline(2), historyTo(2)))
-                .isEqualTo(RewindCheck.DIVERGED);
+                .as("a delayed standby is not rewound for WAL that it has not applied")
+                .isEqualTo(RewindCheck.UNKNOWN);
     }
 
     @Test

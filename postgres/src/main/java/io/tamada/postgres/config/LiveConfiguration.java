@@ -63,7 +63,11 @@ public final class LiveConfiguration {
 
     private volatile @Nullable Upstream upstream;
     private volatile @Nullable SortedMap<String, String> ofBackup;
-    private volatile boolean startsBackup;
+    private volatile boolean overridesDelay;
+
+    /// True for one write only: an ALTER SYSTEM after that is the operator's own.
+    private volatile boolean removesDelay;
+
     private volatile boolean restoresByFiles;
     private List<String> told = List.of();
 
@@ -202,9 +206,10 @@ public final class LiveConfiguration {
         ofBackup = recovery;
     }
 
-    /// Whether the standby that starts is a backup: then a delay that came with it does not count.
-    public void startsBackup(boolean value) {
-        startsBackup = value;
+    /// Whether the standby that starts is a backup that came with an apply delay, which is ignored.
+    public void overrideInheritedDelay(boolean value) {
+        overridesDelay = value;
+        removesDelay = value;
     }
 
     public @Nullable Upstream upstream() {
@@ -234,6 +239,9 @@ public final class LiveConfiguration {
         if (part == Part.STANDBY && state.owesWal()) {
             parameters = parameters.withAllWalKept();
         }
+        if (part == Part.STANDBY && overridesDelay && chosen(APPLY_DELAY) == null) {
+            parameters = parameters.withValue(APPLY_DELAY, "0");
+        }
         parameters = parameters.with(DataNeeds.of(settings.dataDirectory()));
         SynchronousFile wanted = synchronousFile(part, before);
         if (wanted != null) {
@@ -245,10 +253,10 @@ public final class LiveConfiguration {
                 LOG.warn("{}", note);
             }
         }
-        return new Written(
-                parameters,
-                files.write(
-                        parameters, usable(parameters), recovery(part), wanted, passwordless()));
+        boolean changed =
+                files.write(parameters, usable(parameters), recovery(part), wanted, passwordless());
+        removesDelay = false;
+        return new Written(parameters, changed);
     }
 
     /// Without lines of pg_hba that no server starts with, so that the file stays as it is: one
@@ -321,7 +329,7 @@ public final class LiveConfiguration {
     /// Without a target, as in Patroni: a standby that reached one would pause or leave recovery.
     private SortedMap<String, String> standbyRecovery() {
         SortedMap<String, String> conf = ofStandby(dynamic);
-        if (startsBackup && chosen(APPLY_DELAY) == null) {
+        if (removesDelay && chosen(APPLY_DELAY) == null) {
             conf.put(APPLY_DELAY, "0");
         }
         return conf;

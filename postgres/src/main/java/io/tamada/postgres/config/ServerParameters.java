@@ -190,7 +190,7 @@ public record ServerParameters(
         return withValue("wal_keep_size", ALL_WAL);
     }
 
-    private ServerParameters withValue(String name, String value) {
+    ServerParameters withValue(String name, String value) {
         SortedMap<String, String> changed = new TreeMap<>(all);
         changed.put(name, value);
         return new ServerParameters(changed, controlled, notes);

@@ -1,5 +1,6 @@
 package io.tamada.postgres.operation;
 
+import io.tamada.postgres.server.ApplyDelay;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.DataDirectory.Backup;
 import io.tamada.core.postgres.Operation;
@@ -155,7 +156,7 @@ public final class ServerStart {
         } else {
             // Whatever was restored here follows somebody now.
             instance.state().recovered();
-            instance.configuration().startsBackup(isBackup);
+            instance.configuration().overrideInheritedDelay(isBackup && hasApplyDelay());
             if (isBackup) {
                 instance.state().follower();
             }
@@ -191,6 +192,19 @@ public final class ServerStart {
                 part == Part.PRIMARY ? "a primary" : "a standby",
                 process.pid());
         return instance.monitor().adopt(process.pid());
+    }
+
+    /// Whether the configuration files that came with a backup set an apply delay.
+    private boolean hasApplyDelay() throws InterruptedException {
+        try {
+            return ApplyDelay.of(
+                            new ConfiguredSettings(
+                                    instance.settings(), instance.state(), BACKUP_SETTINGS))
+                    .isPositive();
+        } catch (IOException unreadable) {
+            // The files may include others that exist only on the source of the backup.
+            return true;
+        }
     }
 
     /// A backup that somebody has restored here by hand recovers as its files say. What bootstrap

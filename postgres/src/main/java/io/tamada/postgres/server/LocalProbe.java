@@ -42,10 +42,14 @@ final class LocalProbe {
     private volatile String complaint = "";
     private Refusal refusal = Refusal.NONE;
 
-    LocalProbe(PostgresSettings settings, Sessions sessions, TimelineFiles timelines) {
+    LocalProbe(
+            PostgresSettings settings,
+            Sessions sessions,
+            TimelineFiles timelines,
+            ApplyDelay applyDelay) {
         this.settings = settings;
         this.sessions = sessions;
-        this.query = new StatusQuery(timelines);
+        this.query = new StatusQuery(timelines, applyDelay);
     }
 
     /// Why the server did not answer lately; empty when it did.

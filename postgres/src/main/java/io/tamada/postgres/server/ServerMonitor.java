@@ -53,6 +53,7 @@ public final class ServerMonitor {
     private final Function<ServerProcess, MemberState> memberState;
 
     private final ProbePace pace = new ProbePace();
+    private final ApplyDelay applyDelay = new ApplyDelay();
 
     private volatile @Nullable Postmaster postmaster;
     private volatile boolean orphansLeft;
@@ -100,7 +101,7 @@ public final class ServerMonitor {
         this.directory = directory;
         this.processes = processes;
         this.progressCounter = progressCounter;
-        this.probe = new LocalProbe(settings, sessions, timelines);
+        this.probe = new LocalProbe(settings, sessions, timelines, applyDelay);
         this.door = new NewClientCheck(time, sessions::localAddress);
         this.memberState = memberState;
         this.notAnsweringSince = time.now();
@@ -397,6 +398,10 @@ public final class ServerMonitor {
 
     public @Nullable ServerStatus status() {
         return status;
+    }
+
+    public ApplyDelay applyDelay() {
+        return applyDelay;
     }
 
     public boolean isShutOut() {

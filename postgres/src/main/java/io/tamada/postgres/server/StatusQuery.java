@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import io.tamada.core.postgres.ServerStatus.ReplayWait;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.Replay;
@@ -40,7 +41,10 @@ final class StatusQuery {
                        OR pg_catalog.pg_last_wal_receive_lsn() IS NOT NULL AS told,
                    s.pid, s.backend_start::text AS started,
                    s.wait_event IN ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval') AS waits,
-                   s.wait_event IN ('RecoveryPause', 'RecoveryApplyDelay') AS held_back
+                   s.wait_event IN ('RecoveryPause', 'RecoveryApplyDelay') AS held_back,
+                   s.wait_event = 'RecoveryApplyDelay' AS delayed,
+                   s.wait_event LIKE 'RecoveryConflict%'
+                       OR s.wait_event_type IN ('Lock', 'BufferPin', 'Buffer') AS conflicts
               FROM (SELECT 1) one LEFT JOIN (SELECT * FROM pg_catalog.pg_stat_activity
                                               WHERE backend_type = 'startup' LIMIT 1) s ON true;
             """;
@@ -82,6 +86,8 @@ final class StatusQuery {
                                                    pg_catalog.unnest(setconfig) one
                             WHERE one ~* '^synchronous_commit=(off|local|false|no|0)$') AS commits_wait,
                    pg_catalog.current_setting('wal_level') = 'logical' AS decodes,
+                   (SELECT setting FROM settings WHERE name = 'recovery_min_apply_delay')
+                       AS apply_delay,
                    (SELECT pg_catalog.string_agg(name || '='
                                || pg_catalog.current_setting(name), E'\\n')
                       FROM settings WHERE pending_restart) AS pending_restart,
@@ -122,6 +128,7 @@ final class StatusQuery {
             """;
 
     private final TimelineFiles timelines;
+    private final ApplyDelay applyDelay;
     private @Nullable Connection preparedOn;
 
     /// The highest timeline that this run of the standby has been seen on: once the WAL receiver
@@ -142,7 +149,8 @@ final class StatusQuery {
     /// or when it had one.
     private @Nullable Lsn receivedLast;
 
-    StatusQuery(TimelineFiles timelines) {
+    StatusQuery(TimelineFiles timelines, ApplyDelay applyDelay) {
+        this.applyDelay = applyDelay;
         this.timelines = timelines;
     }
 
@@ -168,6 +176,7 @@ final class StatusQuery {
             Timeline timeline = timeline(row);
             boolean inRecovery = row.written() == null;
             Replay replay = replay(startup, row);
+            applyDelay.reported(inRecovery ? row.applyDelay() : Duration.ZERO);
             return new ServerStatus(
                     askedAt,
                     inRecovery,
@@ -188,7 +197,8 @@ final class StatusQuery {
                     row.started(),
                     row.synchronous(),
                     row.decodes(),
-                    inRecovery ? replay : Replay.COMPLETE);
+                    inRecovery ? replay : Replay.COMPLETE,
+                    inRecovery ? replayWait(startup, row) : ReplayWait.NONE);
         }
     }
 
@@ -196,7 +206,13 @@ final class StatusQuery {
     /// @param process its process id and start, to tell it from a former one; the id is zero when
     ///     there is none.
     private record Startup(
-            boolean told, long pid, String process, boolean waits, boolean isHeldBack) {}
+            boolean told,
+            long pid,
+            String process,
+            boolean waits,
+            boolean isHeldBack,
+            boolean isDelayed,
+            boolean hasConflict) {}
 
     private static Startup startup(ResultSet rows) throws SQLException {
         rows.next();
@@ -206,7 +222,31 @@ final class StatusQuery {
                 pid,
                 pid + " " + text(rows, "started"),
                 rows.getBoolean("waits"),
-                rows.getBoolean("held_back"));
+                rows.getBoolean("held_back"),
+                rows.getBoolean("delayed"),
+                rows.getBoolean("conflicts"));
+    }
+
+    private static ReplayWait replayWait(Startup startup, Row row) {
+        if (row.paused()) {
+            // PostgreSQL also pauses by itself when the primary has raised a parameter.
+            return row.isBelowMinimums() ? ReplayWait.NONE : ReplayWait.PAUSE;
+        }
+        if (startup.isDelayed()) {
+            return ReplayWait.APPLY_DELAY;
+        }
+        return startup.hasConflict() ? ReplayWait.RECOVERY_CONFLICT : ReplayWait.NONE;
+    }
+
+    /// Whether a parameter of the running server is lower than the replayed WAL requires.
+    private static boolean isBelowMinimums(String current, WantedParameters wanted) {
+        return current.lines()
+                .map(line -> line.split("=", 2))
+                .anyMatch(
+                        setting -> {
+                            Integer minimum = wanted.minimums().get(setting[0]);
+                            return minimum != null && minimum > Integer.parseInt(setting[1]);
+                        });
     }
 
     private Replay replay(Startup startup, Row row) {
@@ -259,7 +299,9 @@ final class StatusQuery {
             int version,
             String started,
             ServerStatus.Synchronous synchronous,
-            boolean decodes) {}
+            boolean decodes,
+            Duration applyDelay,
+            boolean isBelowMinimums) {}
 
     private static Row row(ResultSet rows, WantedParameters wanted) throws SQLException {
         rows.next();
@@ -288,7 +330,9 @@ final class StatusQuery {
                         listens(rows.getLong("waiting_checkpointer")),
                         wanted.isChanging(),
                         rows.getBoolean("commits_wait")),
-                rows.getBoolean("decodes"));
+                rows.getBoolean("decodes"),
+                Duration.ofMillis(rows.getLong("apply_delay")),
+                isBelowMinimums(text(rows, "controlled"), wanted));
     }
 
     /// Whether the checkpointer has read the configuration of which it was told before the

@@ -1,5 +1,7 @@
 package io.tamada.postgres.server;
 
+import io.tamada.postgres.files.ConfiguredSettings;
+import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.RecoveryProgress.Trouble;
 import io.tamada.core.postgres.ServerStatus;
@@ -41,6 +43,11 @@ public final class StreamProbe implements AutoCloseable {
     private volatile @Nullable Trouble trouble;
     private volatile RecoveryProgress.@Nullable Remote remote;
     private volatile boolean closed;
+
+    /// The postmaster that did not answer in the previous round, and the one whose files were read.
+    private @Nullable Postmaster unanswering;
+
+    private @Nullable Postmaster delayReadFor;
 
     /// @param wake called when the cluster that is followed has been asked.
     /// @param rewrite writes the server's files anew and has it read them.
@@ -86,6 +93,9 @@ public final class StreamProbe implements AutoCloseable {
                     status != null
                             && status.inRecovery()
                             && !status.streaming()
+                            // It has not asked for WAL, and may have more on disk than its position
+                            // shows.
+                            && !status.replayWaitsOnPurpose()
                             && status.upstream() != null;
             // One look later: a standby that has just been pointed at somebody needs a moment.
             try {
@@ -108,12 +118,31 @@ public final class StreamProbe implements AutoCloseable {
             }
             boolean follows = instance.configuration().remote() != null;
             try {
+                learnApplyDelay(status);
                 // A site that is demoted waits for the answer.
                 TimeUnit.NANOSECONDS.sleep((follows ? SHORT : INTERVAL).toNanos());
             } catch (InterruptedException _) {
                 return;
             }
         }
+    }
+
+    /// Reads the apply delay from the files, once, for a standby that has not answered for two
+    // rounds.
+    private void learnApplyDelay(@Nullable ServerStatus status) throws InterruptedException {
+        boolean isStandby =
+                instance.directory().latest() instanceof DataDirectory.Ready data
+                        && data.standbySignal();
+        Postmaster running = status == null && isStandby ? instance.monitor().postmaster() : null;
+        if (running != null && running.equals(unanswering) && !running.equals(delayReadFor)) {
+            delayReadFor = running;
+            instance.monitor()
+                    .applyDelay()
+                    .readFrom(
+                            new ConfiguredSettings(
+                                    instance.settings(), instance.state(), "apply-delay"));
+        }
+        unanswering = running;
     }
 
     /// Whether the cluster that is followed is to know this member by another name.
