@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherInstallationTest {
 
     private static final String TOOLS =
-            "sh cat chmod cut dirname env flock grep mkdir mv readlink rm sed sort tail tee tr xargs";
+            "sh cat chmod cut dirname env flock grep mkdir mv readlink rm sed sort tail tee tr xargs echo";
     private static final String OWN_POLICY = "#!/bin/sh\nexit 0\n";
     private static final String UNMARKED_POLICY = "#!/bin/sh\nexit 101\n";
 
