@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.tamada.core.loop.ShutdownRecipients;
 import io.tamada.agent.events.EventKeeper;
 import io.tamada.agent.guard.Guard;
 import io.tamada.agent.log.Critical;
@@ -319,6 +320,7 @@ public final class Wiring {
             // They stay where the server does: for a successor, and in pause.
             if (exit.code() != Succession.EXIT_CODE && !shared.isPaused()) {
                 poolers.stop();
+                postgres.archiveBeforeExit();
             }
             return exit.code();
         } catch (RuntimeException | Error failure) {
@@ -409,6 +411,8 @@ public final class Wiring {
         if (snapshot.wantsFreshStatus()) {
             shared.probe.demand();
         }
+        postgres.walRecipients(
+                ShutdownRecipients.after(postgres.walRecipients(), snapshot, settings.name()));
         Member self = snapshot.self();
         postgres.leadsStandbyCluster(self != null && self.role() == MemberRole.STANDBY_LEADER);
         if (snapshot.decision().rule() == RuleId.LEADER_HANDS_OVER

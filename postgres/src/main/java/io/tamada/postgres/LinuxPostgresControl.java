@@ -1,5 +1,6 @@
 package io.tamada.postgres;
 
+import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
@@ -80,6 +81,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     private final Promotion.Bounds promotions;
     private final StatusChanges changes;
     private final AtomicReference<StopMode> stopMode = new AtomicReference<>(StopMode.FAST);
+    private volatile WalRecipients walRecipients = WalRecipients.NONE;
 
     /// @param board receives every answer of the status query.
     /// @param wake called, by any thread, when something has changed that the loop should see.
@@ -333,7 +335,10 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
             if (!operations.isStopping() || mode == StopMode.IMMEDIATE) {
                 stopMode.set(mode);
             }
-            return operations.begin(command, Kind.STOP, new ServerStop(instance, stopMode)::run);
+            return operations.begin(
+                    command,
+                    Kind.STOP,
+                    new ServerStop(instance, stopMode, this::walRecipients)::run);
         }
     }
 
@@ -369,6 +374,21 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     private void operationEnded() {
         instance.monitor().poke();
         wake.run();
+    }
+
+    /// The standbys that a fast shutdown waits for.
+    public WalRecipients walRecipients() {
+        return walRecipients;
+    }
+
+    public void walRecipients(WalRecipients recipients) {
+        walRecipients = recipients;
+    }
+
+    /// Archives the WAL that the stopped server has left unarchived. Blocks; the agent calls it
+    /// before it exits, after it has released the leader lock.
+    public void archiveBeforeExit() throws InterruptedException {
+        owed.archiveBeforeExit();
     }
 
     /// Whether this member leads a standby cluster, of which the server itself knows nothing.

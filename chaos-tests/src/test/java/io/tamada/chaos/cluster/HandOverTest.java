@@ -1,5 +1,6 @@
 package io.tamada.chaos.cluster;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
@@ -49,13 +50,15 @@ class HandOverTest {
     void aStopThatOutlastsTheTtlKeepsTheLeaseUntilTheServerIsDown() {
         TestCluster cluster = CLUSTERS.whole(PLAN);
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        TestNode slow = cluster.others(old).getFirst();
         Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
-        // The shutdown waits for a standby that confirms nothing.
-        long receiver = Processes.withTitle(slow.dataDirectory(), "walreceiver");
-        Signals.STOP.to(receiver);
+        // The shutdown waits as long as no standby has confirmed all WAL.
+        List<Long> receivers =
+                cluster.others(old).stream()
+                        .map(slow -> Processes.withTitle(slow.dataDirectory(), "walreceiver"))
+                        .toList();
+        receivers.forEach(Signals.STOP::to);
         Await.pause(Duration.ofMillis(200));
         long told = System.nanoTime();
         try {
@@ -78,7 +81,7 @@ class HandOverTest {
                     .as("the stop that was to be slow")
                     .isGreaterThan(Duration.ofSeconds(cluster.plan().ttlSeconds()));
         } finally {
-            Signals.CONT.to(receiver);
+            receivers.forEach(Signals.CONT::to);
         }
         assertThat(old.agent().exitWithin(BACK)).isZero();
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(2, BACK);

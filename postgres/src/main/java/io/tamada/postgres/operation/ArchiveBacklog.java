@@ -1,5 +1,6 @@
 package io.tamada.postgres.operation;
 
+import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.program.CleanEnvironment;
 import io.tamada.postgres.program.Tool;
@@ -26,8 +27,15 @@ public final class ArchiveBacklog {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveBacklog.class);
 
-    private static final Pattern READY = Pattern.compile("([0-9A-F]{24}(?:\\.partial)?)\\.ready");
+    /// Segments, backup history files and timeline history files.
+    private static final Pattern READY =
+            Pattern.compile(
+                    "([0-9A-F]{24}(?:\\.partial|\\.[0-9A-F]{8}\\.backup)?|[0-9A-F]{8}\\.history)\\.ready");
+
     private static final Pattern PLACEHOLDER = Pattern.compile("%([%fp])");
+
+    /// The exit code of a process that SIGKILL has terminated.
+    private static final int KILLED = 128 + PosixKill.SIGKILL;
 
     /// Less than what counts as no progress.
     static final Duration ONE_SEGMENT_WITHIN = Duration.ofMinutes(2);
@@ -86,7 +94,11 @@ public final class ArchiveBacklog {
                                 data,
                                 instance.state().toolLog(log)));
         if (!result.succeeded()) {
-            return "archive_command has failed for %s: %s".formatted(segment, result.lastLines());
+            return result.exitCode() == KILLED
+                    ? "archive_command for %s has not finished in time, or was killed"
+                            .formatted(segment)
+                    : "archive_command has failed for %s: %s"
+                            .formatted(segment, result.lastLines());
         }
         Path ready = status().resolve(segment + ".ready");
         if (Files.exists(ready)) {

@@ -1,5 +1,7 @@
 package io.tamada.postgres.operation;
 
+import io.tamada.core.switchover.WalRecipients;
+import java.util.function.Supplier;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.program.CommandLine;
@@ -12,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stops the server. A fast stop takes as long as its checkpoint and its standbys need; it can be
-/// made immediate while it runs.
+/// Stops the server. A fast stop takes as long as its checkpoint and the next primary need
+/// ([ShutdownWatch] terminates whatever else delays it); it can be made immediate while it runs.
 public final class ServerStop {
 
     /// After SIGQUIT the server has this long; then SIGKILL ends every process of it.
@@ -33,7 +35,13 @@ public final class ServerStop {
     /// May be made harder by another thread.
     private final AtomicReference<StopMode> mode;
 
-    public ServerStop(InstanceParts instance, AtomicReference<StopMode> mode) {
+    private final Supplier<WalRecipients> recipients;
+
+    public ServerStop(
+            InstanceParts instance,
+            AtomicReference<StopMode> mode,
+            Supplier<WalRecipients> recipients) {
+        this.recipients = recipients;
         this.instance = instance;
         this.mode = mode;
     }
@@ -83,9 +91,13 @@ public final class ServerStop {
                     ? Outcome.DONE
                     : new Outcome.Failed("some processes do not die: is a disk hung?");
         }
+        ShutdownWatch watch = new ShutdownWatch(instance, postmaster, recipients);
         instance.monitor().stopping();
         StopMode asked = mode.get();
         postmaster.signal(signal(asked));
+        if (asked == StopMode.FAST) {
+            watch.start();
+        }
         long askedNanos = System.nanoTime();
         long toldNanos = askedNanos;
         operation.progress(asked + " stop");

@@ -1,5 +1,7 @@
 package io.tamada.postgres.operation;
 
+import io.tamada.core.postgres.Upstream;
+import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.ServerStatus;
@@ -27,6 +29,12 @@ public final class UnarchivedWal implements AutoCloseable {
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(16);
     private static final String LOG_NAME = "owed-archive";
+
+    /// How long a demotion waits for one segment if the two sites are connected by streaming.
+    private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(5);
+
+    /// How long the exit of the agent waits for one segment.
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
 
     /// A full disk would end the standby; a share of it.
     private static final long LEAST_FREE = 10;
@@ -70,8 +78,9 @@ public final class UnarchivedWal implements AutoCloseable {
         }
         ArchiveBacklog backlog = new ArchiveBacklog(instance, "archive");
         SortedSet<String> owed = backlog.ready();
+        RemoteSource remote = instance.configuration().remote();
         String last =
-                instance.configuration().remote() != null
+                remote != null
                                 && data.knownHere()
                                 && data.control().state() == ControlState.SHUT_DOWN
                         ? instance.directory().checkpointSegment()
@@ -83,24 +92,76 @@ public final class UnarchivedWal implements AutoCloseable {
         if (command == null) {
             return;
         }
-        if (last != null) {
+        if (remote != null && last != null) {
             // The site that takes over may have nothing but the archive. Without this
             // segment, which is not full, it would begin its timeline before the end of this one.
-            operation.progress("archiving " + last + ", with the shutdown checkpoint");
-            String failure =
-                    backlog.archive(
-                            command,
-                            last,
-                            tool -> operation.finish(tool, ArchiveBacklog.ONE_SEGMENT_WITHIN));
-            if (failure == null) {
+            owed.add(last);
+            Duration timeout =
+                    Upstream.of(remote) == null
+                            ? ArchiveBacklog.ONE_SEGMENT_WITHIN
+                            : DEMOTION_TIMEOUT;
+            while (!owed.isEmpty() && !operation.isCancelled()) {
+                String segment = owed.first();
+                operation.progress("archiving " + segment);
+                String failure =
+                        backlog.archive(command, segment, tool -> operation.finish(tool, timeout));
+                if (failure != null) {
+                    LOG.warn("{}; it is tried again", failure);
+                    break;
+                }
+                owed.remove(segment);
+            }
+            if (owed.isEmpty()) {
                 LOG.info("Archived {}, with the shutdown checkpoint", last);
-            } else {
-                LOG.warn("{}; it is tried again", failure);
-                owed.add(last);
             }
         }
         owed.addAll(state.owedWal());
         state.owesWal(owed);
+    }
+
+    /// Makes a last attempt when the agent exits with its server stopped, because the node may not
+    /// come back. It gives up at the first segment that the archive does not accept.
+    public void archiveBeforeExit() throws InterruptedException {
+        close();
+        if (thread.isAlive()) {
+            var _ = thread.join(EXIT_TIMEOUT);
+        }
+        if (!instance.monitor().isDown()
+                || !(instance.directory().latest() instanceof DataDirectory.Ready data)
+                || !data.knownHere()) {
+            return;
+        }
+        try {
+            SortedSet<String> noted = new TreeSet<>(instance.state().owedWal());
+            SortedSet<String> left =
+                    data.control().state() == ControlState.SHUT_DOWN
+                            ? backlog.ready()
+                            : new TreeSet<>();
+            left.addAll(noted.stream().filter(backlog::exists).toList());
+            String command = left.isEmpty() ? null : backlog.command("on", "always");
+            while (command != null && !left.isEmpty()) {
+                String segment = left.first();
+                String failure =
+                        backlog.archive(command, segment, tool -> await(tool, EXIT_TIMEOUT));
+                if (failure != null) {
+                    LOG.warn(
+                            "{} WAL files from {} on are not archived: {}. They stay in pg_wal and are"
+                                    + " archived when the agent is started again; keep the data"
+                                    + " directory until then",
+                            left.size(),
+                            segment,
+                            failure);
+                    return;
+                }
+                LOG.info("Archived {}, which the stopped server had left", segment);
+                left.remove(segment);
+                if (noted.remove(segment)) {
+                    instance.state().owesWal(noted);
+                }
+            }
+        } catch (IOException failure) {
+            LOG.warn("Cannot archive the remaining WAL: {}", failure.getMessage());
+        }
     }
 
     private void run() {
@@ -165,7 +226,11 @@ public final class UnarchivedWal implements AutoCloseable {
             if (!backlog.exists(segment)) {
                 LOG.error("{} was removed before the archive had it", segment);
             } else {
-                String failure = backlog.archive(command, segment, UnarchivedWal::await);
+                String failure =
+                        backlog.archive(
+                                command,
+                                segment,
+                                tool -> await(tool, ArchiveBacklog.ONE_SEGMENT_WITHIN));
                 if (failure != null) {
                     return failure;
                 }
@@ -181,10 +246,15 @@ public final class UnarchivedWal implements AutoCloseable {
         return null;
     }
 
-    private static Tool.Result await(Tool started) throws IOException, InterruptedException {
-        if (!started.await(ArchiveBacklog.ONE_SEGMENT_WITHIN)) {
+    private static Tool.Result await(Tool started, Duration timeout)
+            throws IOException, InterruptedException {
+        try {
+            var _ = started.await(timeout);
+        } finally {
             started.kill();
-            started.await(ArchiveBacklog.ONE_SEGMENT_WITHIN);
+        }
+        if (!started.await(timeout)) {
+            throw new IOException("archive_command (pid " + started.pid() + ") cannot be killed");
         }
         return started.result();
     }

@@ -126,6 +126,15 @@ public final class Postmaster {
         }
     }
 
+    /// False also when that cannot be determined now.
+    public boolean isParentOf(long child) {
+        try {
+            return InstanceProcesses.parent(child) == pid;
+        } catch (UncheckedIOException unknown) {
+            return false;
+        }
+    }
+
     public void signal(int signal) {
         if (isRunning()) {
             PosixKill.Sent _ = PosixKill.signal(pid, signal);

@@ -117,7 +117,7 @@ final class StatusQuery {
 
     private static final String CONNECTIONS =
             """
-            SELECT application_name, coalesce(usename, '') AS usename,
+            SELECT pid, application_name, coalesce(usename, '') AS usename,
                    pg_catalog.host(client_addr) AS client_address, coalesce(state, '') AS state,
                    coalesce(sync_state, '') AS sync_state, coalesce(sync_priority, 0) AS priority,
                    sent_lsn::text, write_lsn::text, flush_lsn::text, replay_lsn::text,
@@ -440,7 +440,8 @@ final class StatusQuery {
                             new ServerStatus.Lag(
                                     micros(rows, "write_lag"),
                                     micros(rows, "flush_lag"),
-                                    micros(rows, "replay_lag"))));
+                                    micros(rows, "replay_lag")),
+                            rows.getLong("pid")));
         }
         return connections;
     }

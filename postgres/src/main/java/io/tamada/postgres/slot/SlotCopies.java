@@ -1,5 +1,6 @@
 package io.tamada.postgres.slot;
 
+import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.port.PostgresControl.Begun;
 import io.tamada.core.postgres.LeaderSlots;
@@ -190,7 +191,8 @@ public final class SlotCopies {
             }
             operation.progress("stopping for copies of logical slots");
             stopMode.set(StopMode.FAST);
-            Outcome stopped = new ServerStop(instance, stopMode).run(operation);
+            Outcome stopped =
+                    new ServerStop(instance, stopMode, () -> WalRecipients.NONE).run(operation);
             if (!(stopped instanceof Outcome.Done) || operation.isCancelled()) {
                 return stopped instanceof Outcome.Done ? Outcome.CANCELLED : stopped;
             }
