@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The value of the `tamada/leaders` key: a list of terms, the newest last. What cannot be read is
-/// left out.
+/// The value of the `tamada/leaders` key: a list of terms, the newest last. Only a term without a
+/// leader or an epoch is left out; other missing fields are empty.
 public final class LeaderTermsCodec {
 
     private LeaderTermsCodec() {}
@@ -58,18 +58,14 @@ public final class LeaderTermsCodec {
         Long epoch = Json.whole(json, "epoch");
         Long timeline = Json.whole(json, "timeline");
         LeaderTerm.Turn began = turn(json.path("began"));
-        if (leader == null
-                || leader.isEmpty()
-                || leader.indexOf('/') >= 0
-                || epoch == null
-                || began == null) {
+        if (leader == null || leader.isEmpty() || leader.indexOf('/') >= 0 || epoch == null) {
             return null;
         }
         return new LeaderTerm(
                 new MemberName(leader),
                 epoch,
                 timeline == null ? 0 : timeline.intValue(),
-                began,
+                began == null ? new LeaderTerm.Turn("", "", "", "") : began,
                 turn(json.path("ended")));
     }
 
