@@ -274,6 +274,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'tamada_webhook_dropped_events_total{scope="s",name="a",webhook="w",reason="refused"}', values: 0+0x20 1+0x200}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: WebhookDroppedEvents
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, webhook: w}
+            exp_annotations:
+              summary: Events for the webhook w were dropped
+              runbook_url: monitoring/runbooks/WebhookDroppedEvents.md
+      - {eval_time: 3h, alertname: WebhookDroppedEvents, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - {series: 'haproxy_backend_active_servers{proxy="primary"}', values: 0+0x200}
     alert_rule_test:
       - eval_time: 3h

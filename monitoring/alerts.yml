@@ -112,6 +112,12 @@ groups:
         annotations:
           summary: "The webhook {{ $labels.webhook }} takes no events"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WebhookFailing.md'
+      - alert: WebhookDroppedEvents
+        expr: sum by (scope, webhook) (increase(tamada_webhook_dropped_events_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Events for the webhook {{ $labels.webhook }} were dropped"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WebhookDroppedEvents.md'
       - alert: HAProxyBackendDown
         expr: haproxy_backend_active_servers{proxy=~".*primary"} == 0
         for: 30s

@@ -14,7 +14,11 @@ public interface Monitoring {
     /// @param members also those that are away.
     record Past(long failovers, Set<String> members) {}
 
-    List<Event> eventsAfter(long seq);
+    /// The cluster's events, the oldest first.
+    List<Event> storedEvents();
+
+    /// False while this member's copy of the events may lag behind etcd.
+    boolean eventsAreCurrent();
 
     /// Null until the events have been read.
     @Nullable Past past();

@@ -10,10 +10,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeMonitoring implements Monitoring {
 
     public final List<Monitoring.Event> events = new CopyOnWriteArrayList<>();
+    public volatile boolean current = true;
 
     @Override
-    public List<Monitoring.Event> eventsAfter(long seq) {
-        return events.stream().filter(event -> event.seq() > seq).toList();
+    public List<Monitoring.Event> storedEvents() {
+        return List.copyOf(events);
+    }
+
+    @Override
+    public boolean eventsAreCurrent() {
+        return current;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.tamada.agent.events;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.EventKind;
 import java.util.List;
@@ -14,6 +14,7 @@ import java.util.Map;
 /// @param episode the same from one change of leader to the next.
 /// @param actor who has asked for it.
 /// @param phases of a change of leader, in milliseconds and in order.
+/// @param unknownFields the fields that another release has stored; they are passed on unchanged.
 @RecordBuilder
 public record ClusterEvent(
         long seq,
@@ -27,22 +28,31 @@ public record ClusterEvent(
         String reason,
         long episode,
         String actor,
-        Map<String, Long> phases)
+        Map<String, Long> phases,
+        Map<String, JsonNode> unknownFields)
         implements ClusterEventBuilder.With {
 
     /// The log gives it its number, its time and its episode.
     static ClusterEvent of(EventKind kind, String member, String text) {
         return new ClusterEvent(
-                0, "", "", kind.word(), kind.severity(), member, text, "", "", 0, "", Map.of());
+                0,
+                "",
+                "",
+                kind.word(),
+                kind.severity(),
+                member,
+                text,
+                "",
+                "",
+                0,
+                "",
+                Map.of(),
+                Map.of());
     }
 
     /// Reads what `GET /events?after=` answers; anything else has none.
     public static List<ClusterEvent> listOf(String json) {
-        try {
-            return List.of(EventLog.JSON.readValue(json, ClusterEvent[].class));
-        } catch (JsonProcessingException other) {
-            return List.of();
-        }
+        return EventCodec.readEvents(EventCodec.parse(json));
     }
 
     public boolean hasKind(EventKind other) {
@@ -58,6 +68,6 @@ public record ClusterEvent(
     }
 
     public String json() {
-        return EventLog.JSON.valueToTree(this).toString();
+        return EventCodec.write(this).toString();
     }
 }

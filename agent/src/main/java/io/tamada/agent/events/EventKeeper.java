@@ -1,5 +1,6 @@
 package io.tamada.agent.events;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.Waker;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.Webhook;
@@ -34,13 +35,19 @@ public final class EventKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventKeeper.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
-    private static final int WAITING_LIMIT = 100;
+    private static final int WAITING_LIMIT = 1000;
+
+    /// One write must not displace events that no webhook has been offered yet.
+    private static final int COMMANDS_PER_WRITE = EventLog.KEPT / 2;
 
     private record Turn(Snapshot snapshot, Takeover takeover) {}
 
+    private record Command(ClusterEvent event, Instant at) {}
+
     private final Supplier<AgentSettings> settings;
     private final Waker waker = new Waker();
-    private final Queue<UnaryOperator<EventLog>> edits = new ArrayBlockingQueue<>(WAITING_LIMIT);
+    private final Queue<Command> commands = new ArrayBlockingQueue<>(WAITING_LIMIT);
+    private final DroppedEvents dropped = new DroppedEvents();
     private final Deliveries deliveries;
     private volatile @Nullable Turn turn;
     private volatile @Nullable EventLog log;
@@ -52,7 +59,18 @@ public final class EventKeeper implements AutoCloseable {
     /// @param onDelivery hears the webhook's name, and whether an attempt has succeeded.
     public EventKeeper(Supplier<AgentSettings> settings, BiConsumer<String, Boolean> onDelivery) {
         this.settings = settings;
-        this.deliveries = new Deliveries(settings.get().scope(), this::edit, onDelivery);
+        this.deliveries =
+                new Deliveries(
+                        dropped,
+                        (hook, event) -> {
+                            WebhookResult result =
+                                    WebhookRequest.send(
+                                            hook, settings.get().scope(), event, System.getenv());
+                            onDelivery.accept(
+                                    hook.name(), result.kind() == WebhookResult.Kind.DELIVERED);
+                            return result;
+                        },
+                        waker::wake);
     }
 
     /// @param whyGone finds out what has become of a leader whose lease has run out.
@@ -68,6 +86,16 @@ public final class EventKeeper implements AutoCloseable {
     /// Counts of before would be zero, and rise with the first reading.
     public boolean hasRead() {
         return log != null;
+    }
+
+    /// Whether this member's copy of the log is up to date, as far as the member can know.
+    public boolean isCurrent() {
+        Turn now = turn;
+        return hasRead() && !stale && now != null && now.snapshot().storeFailure() == null;
+    }
+
+    public DroppedEvents dropped() {
+        return dropped;
     }
 
     /// Called by the loop's thread, after each turn.
@@ -89,11 +117,9 @@ public final class EventKeeper implements AutoCloseable {
         ClusterEvent event =
                 ClusterEvent.of(EventKind.COMMAND, self, author.how() + " was sent to " + self)
                         .withActor(author.by());
-        edit(all -> all.plus(List.of(event), Instant.ofEpochMilli(author.atEpochMillis())));
-    }
-
-    private void edit(UnaryOperator<EventLog> edit) {
-        boolean _ = edits.offer(edit);
+        if (!commands.offer(new Command(event, Instant.ofEpochMilli(author.atEpochMillis())))) {
+            dropped.notRecorded(event);
+        }
         waker.wake();
     }
 
@@ -137,35 +163,36 @@ public final class EventKeeper implements AutoCloseable {
             return false;
         }
         if (log == null || stored.revision() != revision) {
-            log = EventLog.of(stored.json());
+            JsonNode json = EventCodec.parse(stored.json());
+            if (!json.isObject() && !stored.json().isEmpty()) {
+                LOG.warn(
+                        "the key SCOPE.tamada-events in etcd does not contain a JSON object; a new event log is started");
+            }
+            log = EventCodec.readLog(json);
         }
         revision = stored.revision();
         return true;
     }
 
     private void update(PatroniControlStore store, Changes changes, Turn now) {
-        List<Webhook> hooks = settings.get().tamada().webhooks();
-        List<UnaryOperator<EventLog>> waiting = List.copyOf(edits);
-        EventLog next = log();
-        for (UnaryOperator<EventLog> edit : waiting) {
-            next = edit.apply(next);
-        }
         boolean speaks = speaks(now.snapshot().view(), settings.get().name());
+        List<Webhook> hooks = speaks ? settings.get().tamada().webhooks() : List.of();
+        deliveries.offer(hooks, log());
+        EventLog next = deliveries.recordProgress(log().knowing(hooks));
+        List<Command> waiting = commands.stream().limit(COMMANDS_PER_WRITE).toList();
+        for (Command command : waiting) {
+            next = next.plus(List.of(command.event()), command.at());
+        }
         if (speaks) {
             // Keys that were copied from another etcd bring revisions that mean nothing here.
             Told told = next.told().withRevision(Math.min(next.told().revision(), revision));
             next =
                     changes.apply(
-                            next.withTold(told).knowing(hooks),
-                            now.snapshot(),
-                            now.takeover(),
-                            Instant.now());
+                            next.withTold(told), now.snapshot(), now.takeover(), Instant.now());
         } else {
             changes.forget();
         }
         if (next.equals(log())) {
-            waiting.forEach(edits::remove);
-            deliveries.offer(speaks ? hooks : List.of(), next);
             return;
         }
         WriteOutcome outcome =
@@ -173,7 +200,7 @@ public final class EventKeeper implements AutoCloseable {
                         new PatroniControlStore.Events(next.json(), revision), PATIENCE);
         stale = true;
         if (outcome instanceof WriteOutcome.Done) {
-            waiting.forEach(edits::remove);
+            waiting.forEach(commands::remove);
             waker.wake();
         }
     }

@@ -1,8 +1,5 @@
 package io.tamada.agent.events;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.agent.journal.Event;
 import io.tamada.agent.settings.Webhook;
@@ -12,7 +9,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -32,22 +28,17 @@ public record EventLog(
     static final int KEPT = 200;
     private static final int LONGEST_REASON = 1000;
 
-    static final ObjectMapper JSON =
-            new ObjectMapper()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+    /// A position in the log. The id distinguishes events that have the same number because the
+    /// numbering has restarted.
+    record Cursor(long seq, String id) {}
 
-    /// What cannot be read is an empty log.
+    /// Reads the stored log. Only a text that is not a JSON object yields an empty log.
     public static EventLog of(String json) {
-        try {
-            return Objects.requireNonNullElse(JSON.readValue(json, EventLog.class), EMPTY);
-        } catch (JsonProcessingException unreadable) {
-            return EMPTY;
-        }
+        return EventCodec.readLog(EventCodec.parse(json));
     }
 
     String json() {
-        return JSON.valueToTree(this).toString();
+        return EventCodec.write(this).toString();
     }
 
     public long last() {
@@ -90,16 +81,34 @@ public record EventLog(
                 .withCounts(counted);
     }
 
-    /// A new webhook gets what happens from now on.
+    /// A new webhook gets the events from now on. No cursor is left beyond the end of the log.
     EventLog knowing(List<Webhook> hooks) {
         Map<String, Long> cursors = new TreeMap<>(delivered);
-        hooks.forEach(hook -> cursors.putIfAbsent(hook.name(), last()));
+        hooks.forEach(hook -> cursors.merge(hook.name(), last(), Math::min));
         return withDelivered(cursors);
     }
 
-    EventLog deliveredTo(String hook, long seq) {
+    Cursor cursorAt(long seq) {
+        return events.stream()
+                .filter(event -> event.seq() == seq)
+                .map(event -> new Cursor(seq, event.id()))
+                .findFirst()
+                .orElse(new Cursor(seq, ""));
+    }
+
+    /// Whether the cursor points at an event of this log, or at one that is too old to be kept.
+    boolean includes(Cursor cursor) {
+        String id = cursorAt(cursor.seq()).id();
+        return cursor.seq() <= last() && (id.isEmpty() || id.equals(cursor.id()));
+    }
+
+    /// Moves a webhook's cursor forward. A cursor from an earlier numbering is ignored.
+    EventLog deliveredTo(String hook, Cursor cursor) {
+        if (!includes(cursor)) {
+            return this;
+        }
         Map<String, Long> cursors = new TreeMap<>(delivered);
-        cursors.merge(hook, Math.min(seq, last()), Math::max);
+        cursors.computeIfPresent(hook, (_, seq) -> Math.max(seq, cursor.seq()));
         return withDelivered(cursors);
     }
 }

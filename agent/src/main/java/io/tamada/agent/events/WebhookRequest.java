@@ -1,5 +1,11 @@
 package io.tamada.agent.events;
 
+import java.util.Map;
+import java.net.UnknownHostException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.PasswordAuthentication;
+import java.net.Authenticator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.settings.Webhook;
 import java.io.IOException;
@@ -22,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Webhooks.
 final class WebhookRequest {
 
-    private static final int PATIENCE_MILLIS = 5000;
+    private static final int TIMEOUT_MILLIS = 5000;
 
     /// Of clouds whose metadata service has no link-local address.
     private static final List<InetAddress> METADATA =
@@ -35,25 +41,78 @@ final class WebhookRequest {
                     .map(InetAddress::ofLiteral)
                     .toList();
 
+    static {
+        // By default Java sends no Basic credentials to a proxy that tunnels HTTPS.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+    }
+
     private WebhookRequest() {}
 
-    /// @return why it has failed, without the URL; null when the receiver has it.
-    static @Nullable String send(Webhook hook, String scope, ClusterEvent event) {
+    /// @param environment the agent's environment variables, which may select a proxy.
+    static WebhookResult send(
+            Webhook hook, String scope, ClusterEvent event, Map<String, String> environment) {
+        WebhookProxy proxy = null;
         try {
             URL url = URI.create(hook.url().reveal()).toURL();
-            if (Stream.of(InetAddress.getAllByName(url.getHost()))
-                    .anyMatch(WebhookRequest::isRefused)) {
-                return "its address is link-local or a metadata service's, and is refused";
+            proxy = WebhookProxy.select(url, environment);
+            if (hasRefusedAddress(url, proxy)) {
+                return WebhookResult.unavailable(
+                        "its address is link-local or a metadata service's, and is refused");
             }
-            int status =
-                    post(
-                            (HttpURLConnection) url.openConnection(),
-                            hook,
-                            event.id(),
-                            body(hook.format(), scope, event));
-            return status / 100 == 2 ? null : "it answers " + status;
+            return post(open(url, proxy), hook, event.id(), body(hook.format(), scope, event));
         } catch (IOException | GeneralSecurityException | RuntimeException failure) {
-            return failure.toString().replace(hook.url().reveal(), "its URL");
+            return WebhookResult.unavailable(
+                    failure.toString().replace(hook.url().reveal(), "its URL")
+                            + (proxy == null
+                                    ? ""
+                                    : " (through the proxy %s:%d)"
+                                            .formatted(proxy.host(), proxy.port())));
+        }
+    }
+
+    /// In a network that requires a proxy, often only the proxy can resolve external names.
+    private static boolean hasRefusedAddress(URL url, @Nullable WebhookProxy proxy)
+            throws UnknownHostException {
+        try {
+            return Stream.of(InetAddress.getAllByName(url.getHost()))
+                    .anyMatch(WebhookRequest::isRefused);
+        } catch (UnknownHostException unknown) {
+            if (proxy == null) {
+                throw unknown;
+            }
+            return false;
+        }
+    }
+
+    private static HttpURLConnection open(URL url, @Nullable WebhookProxy proxy)
+            throws IOException {
+        if (proxy == null) {
+            return (HttpURLConnection) url.openConnection();
+        }
+        var address = InetSocketAddress.createUnresolved(proxy.host(), proxy.port());
+        var connection =
+                (HttpURLConnection) url.openConnection(new Proxy(Proxy.Type.HTTP, address));
+        connection.setAuthenticator(new ProxyLogin(proxy));
+        return connection;
+    }
+
+    /// Gives the credentials to the proxy once, and never to the receiver.
+    private static final class ProxyLogin extends Authenticator {
+        private final WebhookProxy proxy;
+        private boolean used;
+
+        ProxyLogin(WebhookProxy proxy) {
+            this.proxy = proxy;
+        }
+
+        @Override
+        protected @Nullable PasswordAuthentication getPasswordAuthentication() {
+            if (used || proxy.user().isEmpty() || getRequestorType() != RequestorType.PROXY) {
+                return null;
+            }
+            used = true;
+            return new PasswordAuthentication(
+                    proxy.user(), proxy.password().reveal().toCharArray());
         }
     }
 
@@ -63,11 +122,12 @@ final class WebhookRequest {
                 || METADATA.contains(address);
     }
 
-    private static int post(HttpURLConnection connection, Webhook hook, String id, String body)
+    private static WebhookResult post(
+            HttpURLConnection connection, Webhook hook, String id, String body)
             throws IOException, GeneralSecurityException {
         String now = Long.toString(Instant.now().getEpochSecond());
-        connection.setConnectTimeout(PATIENCE_MILLIS);
-        connection.setReadTimeout(PATIENCE_MILLIS);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
         connection.setInstanceFollowRedirects(false);
         connection.setDoOutput(true);
         connection.setRequestProperty(
@@ -89,14 +149,17 @@ final class WebhookRequest {
         }
         try {
             connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-            return connection.getResponseCode();
+            return WebhookResult.of(
+                    connection.getResponseCode(),
+                    connection.getHeaderField("Retry-After"),
+                    Instant.now());
         } finally {
             connection.disconnect();
         }
     }
 
     static String body(Webhook.Format format, String scope, ClusterEvent event) {
-        ObjectNode json = EventLog.JSON.createObjectNode();
+        ObjectNode json = EventCodec.JSON.createObjectNode();
         if (format == Webhook.Format.SLACK) {
             String text = "%s, %s: %s".formatted(scope, event.kind(), event.sentence());
             return json.put(
@@ -114,7 +177,7 @@ final class WebhookRequest {
         if (!event.member().isEmpty()) {
             json.put("subject", event.member());
         }
-        json.set("data", EventLog.JSON.valueToTree(event));
+        json.set("data", EventCodec.write(event));
         return json.toString();
     }
 }

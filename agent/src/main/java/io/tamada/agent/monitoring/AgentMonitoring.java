@@ -1,5 +1,6 @@
 package io.tamada.agent.monitoring;
 
+import io.tamada.agent.events.EventLog;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.events.EventKeeper;
@@ -36,6 +37,9 @@ public final class AgentMonitoring implements Monitoring {
     private final Trend trend = new Trend();
     private final Proxies proxies = new Proxies();
     private volatile @Nullable Meters meters;
+    private volatile @Nullable RenderedEvents rendered;
+
+    private record RenderedEvents(EventLog log, List<Monitoring.Event> events) {}
 
     public AgentMonitoring(
             Supplier<AgentSettings> settings,
@@ -68,7 +72,7 @@ public final class AgentMonitoring implements Monitoring {
             Thread.ofPlatform()
                     .name("meters")
                     .daemon()
-                    .start(() -> meters = new Meters(settings.get(), events, poolers, turn));
+                    .start(() -> meters = new Meters(settings, events, poolers, turn));
         }
     }
 
@@ -79,11 +83,27 @@ public final class AgentMonitoring implements Monitoring {
         }
     }
 
+    /// Every open stream calls this several times a second, so the JSON is cached.
     @Override
-    public List<Monitoring.Event> eventsAfter(long seq) {
-        return events.log().after(seq).stream()
-                .map(event -> new Monitoring.Event(event.seq(), event.json()))
-                .toList();
+    @SuppressWarnings("ReferenceEquality") // The log is replaced whenever it changes.
+    public List<Monitoring.Event> storedEvents() {
+        EventLog log = events.log();
+        RenderedEvents cached = rendered;
+        if (cached == null || cached.log() != log) {
+            cached =
+                    new RenderedEvents(
+                            log,
+                            log.events().stream()
+                                    .map(event -> new Monitoring.Event(event.seq(), event.json()))
+                                    .toList());
+            rendered = cached;
+        }
+        return cached.events();
+    }
+
+    @Override
+    public boolean eventsAreCurrent() {
+        return events.isCurrent();
     }
 
     @Override

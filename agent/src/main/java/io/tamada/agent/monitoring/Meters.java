@@ -1,5 +1,9 @@
 package io.tamada.agent.monitoring;
 
+import io.micrometer.core.instrument.Tags;
+import java.util.function.Supplier;
+import io.tamada.agent.settings.Webhook;
+import io.tamada.agent.events.DroppedEvents;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -25,15 +29,28 @@ final class Meters {
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Supplier<AgentSettings> settings;
     private final EventKeeper events;
     private final PoolerMeters poolers;
     private volatile Snapshot last;
 
-    Meters(AgentSettings settings, EventKeeper events, NodePoolers poolers, Snapshot first) {
+    Meters(
+            Supplier<AgentSettings> settings,
+            EventKeeper events,
+            NodePoolers poolers,
+            Snapshot first) {
         this.poolers = new PoolerMeters(registry, poolers);
+        this.settings = settings;
         this.events = events;
         this.last = first;
-        registry.config().commonTags("scope", settings.scope(), "name", settings.name().value());
+        registry.config()
+                .commonTags("scope", settings.get().scope(), "name", settings.get().name().value());
+        FunctionCounter.builder(
+                        "tamada.events.unrecorded",
+                        events.dropped(),
+                        dropped -> (double) dropped.unrecorded())
+                .description("Events that this agent dropped before it could write them to etcd.")
+                .register(registry);
         gauge(
                 "tamada.ttl",
                 "seconds",
@@ -147,7 +164,25 @@ final class Meters {
                         .register(registry);
             }
         }
+        settings.get().tamada().webhooks().forEach(this::registerDropCounters);
         poolers.refresh();
         return registry.scrape();
+    }
+
+    /// The counters start at zero, because an alert cannot see the first increase of a new series.
+    private void registerDropCounters(Webhook hook) {
+        for (DroppedEvents.Reason reason : DroppedEvents.Reason.values()) {
+            String name = "tamada.webhook.dropped.events";
+            Tags tags = Tags.of("webhook", hook.name(), "reason", reason.label());
+            if (registry.find(name).tags(tags).meter() == null) {
+                FunctionCounter.builder(
+                                name,
+                                events.dropped(),
+                                dropped -> (double) dropped.undelivered(hook.name(), reason))
+                        .tags(tags)
+                        .description("Events that this agent dropped instead of delivering them.")
+                        .register(registry);
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.cli.common;
 
+import io.tamada.postgres.os.StandardOutput;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -35,7 +36,14 @@ public final class Watch {
     ///
     /// @return whether there is one.
     public boolean again() {
-        return pause() > 0 && slept(pause());
+        return pause() > 0 && awaitNextOutput(pause());
+    }
+
+    /// Waits before a command prints again.
+    ///
+    /// @return false if the command is to exit, because nothing reads its output any more.
+    public static boolean awaitNextOutput(double seconds) {
+        return slept(seconds) && !StandardOutput.isClosed();
     }
 
     public static boolean slept(double seconds) {

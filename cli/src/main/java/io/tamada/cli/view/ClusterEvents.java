@@ -31,9 +31,12 @@ public final class ClusterEvents {
                 .map(stored -> EventLog.of(stored.json()));
     }
 
-    /// Tells of each event that is not in `known`, until the process ends. It goes by ids: numbers
-    /// begin anew in an etcd that was emptied.
-    static void follow(StoreSettings settings, EventLog known, Consumer<ClusterEvent> each)
+    /// Reports each event that is not in `known`, until the process ends or its output is closed.
+    static void follow(
+            StoreSettings settings,
+            EventLog known,
+            Consumer<ClusterEvent> each,
+            Consumer<String> warn)
             throws Failure {
         var _ =
                 StoreOptions.ask(
@@ -41,18 +44,24 @@ public final class ClusterEvents {
                         StoreOptions.scope(null, settings),
                         store -> {
                             EventLog seen = known;
-                            while (Watch.slept(LOOK_AGAIN_SECONDS)) {
-                                Set<String> told =
-                                        seen.events().stream()
-                                                .map(ClusterEvent::id)
-                                                .collect(Collectors.toSet());
-                                seen = read(store).orElse(seen);
-                                seen.events().stream()
-                                        .filter(event -> !told.contains(event.id()))
-                                        .forEach(each);
+                            while (Watch.awaitNextOutput(LOOK_AGAIN_SECONDS)) {
+                                EventLog now = read(store).orElse(seen);
+                                reportNew(seen, now, each, warn);
+                                seen = now;
                             }
                             return seen;
                         });
+    }
+
+    /// Events are compared by id, because the numbering restarts when etcd is emptied.
+    static void reportNew(
+            EventLog seen, EventLog now, Consumer<ClusterEvent> each, Consumer<String> warn) {
+        long missed = now.events().isEmpty() ? 0 : now.events().getFirst().seq() - seen.last() - 1;
+        if (missed > 0) {
+            warn.accept(missed + " events were removed from etcd before they could be shown");
+        }
+        Set<String> ids = seen.events().stream().map(ClusterEvent::id).collect(Collectors.toSet());
+        now.events().stream().filter(event -> !ids.contains(event.id())).forEach(each);
     }
 
     public static String line(ClusterEvent event) {

@@ -98,7 +98,7 @@ public final class EventsCommand extends StoreCommand {
         List<ClusterEvent> wanted = log.events().stream().filter(this::isWanted).toList();
         wanted.stream().skip(Math.max(0, wanted.size() - lines)).forEach(this::show);
         if (follows) {
-            ClusterEvents.follow(settings, log, this::show);
+            ClusterEvents.follow(settings, log, this::show, this::warn);
         }
     }
 

@@ -40,6 +40,9 @@ public final class WatchCommand extends StoreCommand {
     /// The one that has answered last comes first.
     private final SequencedMap<String, Member> members = new LinkedHashMap<>();
 
+    /// They are kept while no member answers, so that they are not printed again afterwards.
+    private List<ClusterEvent> events = List.of();
+
     @Override
     public void run(StoreOptions store) throws Failure {
         StoreSettings settings = store.settings();
@@ -59,7 +62,7 @@ public final class WatchCommand extends StoreCommand {
                         .forEach(line -> print(line + "\n"));
                 before = now.lines();
             }
-        } while (Watch.slept(REDRAW_SECONDS));
+        } while (Watch.awaitNextOutput(REDRAW_SECONDS));
     }
 
     private static List<Member> members(StoreOptions store) throws Failure {
@@ -83,11 +86,13 @@ public final class WatchCommand extends StoreCommand {
                             name, Member.at(new MemberName(name), row.path("api_url").asText()));
                 }
                 long after = Math.max(0, overview.path("last_event").asLong() - EVENTS_SHOWN);
-                return new WatchText(
-                        overview,
-                        ClusterEvent.listOf(api.get(member, "/events?after=" + after).text()));
+                MemberApi.Answer answer = api.get(member, "/events?after=" + after);
+                if (answer.isGood()) {
+                    events = ClusterEvent.listOf(answer.text());
+                }
+                return new WatchText(overview, events);
             }
         }
-        return new WatchText(Body.empty().put("sentence", "No member answers."), List.of());
+        return new WatchText(Body.empty().put("sentence", "No member answers."), events);
     }
 }

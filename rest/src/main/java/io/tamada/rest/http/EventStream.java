@@ -21,10 +21,10 @@ final class EventStream {
 
     private final ChannelHandlerContext context;
     private final Monitoring source;
-    private long cursor;
+    private final EventCursor cursor;
     private int quietLooks;
 
-    EventStream(ChannelHandlerContext context, Monitoring source, long cursor) {
+    EventStream(ChannelHandlerContext context, Monitoring source, EventCursor cursor) {
         this.context = context;
         this.source = source;
         this.cursor = cursor;
@@ -53,10 +53,9 @@ final class EventStream {
 
     private void look() {
         StringBuilder text = new StringBuilder();
-        for (Monitoring.Event event : source.eventsAfter(cursor)) {
-            cursor = event.seq();
+        for (Monitoring.Event event : cursor.advance(source)) {
             text.append("id: ")
-                    .append(cursor)
+                    .append(event.seq())
                     .append("\ndata: ")
                     .append(event.json())
                     .append("\n\n");

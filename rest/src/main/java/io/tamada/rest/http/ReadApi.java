@@ -44,7 +44,6 @@ public final class ReadApi {
     private static final int USUAL_EVENTS = 100;
     private static final int MOST_STREAMS = 32;
 
-    static final String CURSOR = "[0-9]{1,18}";
     static final Answer NO_CURSOR = Answer.error(400, "after: expected the seq of an event, or 0");
     static final Answer STREAM_HEAD = new Answer(200, Answer.ContentType.EVENTS, new byte[0], null);
 
@@ -160,8 +159,9 @@ public final class ReadApi {
 
     private Answer document(Route.Kind kind, Target target) {
         if (kind == Route.Kind.EVENTS) {
-            String after = target.query().get("after");
-            return after == null ? events(target.query().get("limit")) : clusterEvents(after);
+            return target.names().contains("after")
+                    ? clusterEvents(EventCursor.parse(target.query().getOrDefault("after", "")))
+                    : events(target.query().get("limit"));
         }
         Moment moment = moment();
         HealthFacts health = moment.health();
@@ -189,12 +189,12 @@ public final class ReadApi {
         return agent.monitoring();
     }
 
-    private Answer clusterEvents(String after) {
-        return after.matches(CURSOR)
+    private Answer clusterEvents(@Nullable EventCursor cursor) {
+        return cursor != null
                 ? Answer.json(
                         200,
                         SmallDocuments.events(
-                                monitoring().eventsAfter(Long.parseLong(after)).stream()
+                                cursor.advance(monitoring()).stream()
                                         .map(Monitoring.Event::json)
                                         .toList()))
                 : NO_CURSOR;

@@ -178,16 +178,18 @@ final class RequestGate extends ChannelDuplexHandler {
     }
 
     private void stream(ChannelHandlerContext context, HttpRequest request, Target target) {
-        String after =
-                request.headers().get("Last-Event-ID", target.query().getOrDefault("after", "0"));
-        if (!after.matches(ReadApi.CURSOR)) {
+        String lastId = request.headers().get("Last-Event-ID", "");
+        EventCursor cursor =
+                EventCursor.parse(
+                        lastId.isBlank() ? target.query().getOrDefault("after", "") : lastId);
+        if (cursor == null) {
             respond(context, request, ReadApi.NO_CURSOR);
         } else if (!api.streams.tryAcquire()) {
             respond(context, request, Answer.error(503, "too many streams are open"));
         } else {
             closing = true;
             connection.commanded();
-            new EventStream(context, api.monitoring(), Long.parseLong(after))
+            new EventStream(context, api.monitoring(), cursor)
                     .start(response(request, ReadApi.STREAM_HEAD).headers(), api.streams::release);
             ReferenceCountUtil.release(request);
         }

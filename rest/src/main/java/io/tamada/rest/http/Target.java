@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import java.util.Set;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// The target of a request: a decoded path and decoded query parameters. The first of several
 /// parameters of one name counts, and one without a value is as good as absent (Patroni reads
 /// them in the same way).
-public record Target(String path, SequencedMap<String, String> query) {
+///
+/// @param names the names of all parameters, including those without a value.
+public record Target(String path, SequencedMap<String, String> query, Set<String> names) {
 
     /// More parameters than this are not looked at.
     private static final int PARAMETER_LIMIT = 64;
@@ -37,7 +40,7 @@ public record Target(String path, SequencedMap<String, String> query) {
                                             .filter(value -> !value.isEmpty())
                                             .findFirst()
                                             .ifPresent(value -> query.put(name, value)));
-            return new Target(parts.path(), query);
+            return new Target(parts.path(), query, Set.copyOf(parts.parameters().keySet()));
         } catch (IllegalArgumentException brokenEscape) {
             return null;
         }
