@@ -48,11 +48,13 @@ final class RotatingFile implements LogSink {
     private void rotate() throws IOException {
         // Somebody else may have moved the file away, or removed it.
         if (Files.exists(file)) {
-            for (int number = kept - 1; number >= 1; number--) {
-                Path from = numbered(number);
-                if (Files.exists(from)) {
-                    Files.move(from, numbered(number + 1), StandardCopyOption.REPLACE_EXISTING);
-                }
+            // Only the files before the first gap move, because the limit may be very large.
+            int free = 1;
+            while (free < kept && Files.exists(numbered(free))) {
+                free++;
+            }
+            for (int number = free; number > 1; number--) {
+                Files.move(numbered(number - 1), numbered(number), StandardCopyOption.REPLACE_EXISTING);
             }
             Files.move(file, numbered(1), StandardCopyOption.REPLACE_EXISTING);
         }

@@ -32,10 +32,10 @@ final class LogReader {
                         format.pattern(),
                         format.fields(),
                         dateFormat(section),
-                        section.integer("max_queue_size", defaults.maximumQueued(), 1, 1_000_000),
+                        section.integer("max_queue_size", defaults.maximumQueued(), 1, Integer.MAX_VALUE),
                         directory == null || directory.isEmpty() ? null : Path.of(directory),
                         mode(section),
-                        section.integer("file_num", defaults.fileNumber(), 0, 1_000),
+                        section.integer("file_num", defaults.fileNumber(), 0, Integer.MAX_VALUE),
                         section.number("file_size", defaults.fileSizeBytes(), 0, Long.MAX_VALUE),
                         loggers(section),
                         YamlValue.plainMap(section.section("static_fields").tree()));
