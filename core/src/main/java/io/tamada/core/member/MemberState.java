@@ -38,6 +38,12 @@ public enum MemberState {
         return text;
     }
 
+    /// The state that a member reports. In a paused cluster nobody recovers a crashed server, so
+    /// Patroni reports it as stopped, and its clients wait for that state.
+    public MemberState reported(boolean paused) {
+        return paused && this == CRASHED ? STOPPED : this;
+    }
+
     public static @Nullable MemberState of(String text) {
         for (MemberState state : values()) {
             if (state.text.equals(text)) {

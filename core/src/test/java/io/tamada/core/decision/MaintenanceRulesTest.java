@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.Scene;
 import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.postgres.ServerProcess;
 import org.junit.jupiter.api.Test;
 
 class MaintenanceRulesTest {
@@ -29,5 +31,13 @@ class MaintenanceRulesTest {
                                         .config(pause)
                                         .decide()))
                 .isEmpty();
+    }
+
+    @Test
+    void aPausedMemberReportsACrashedServerAsStopped() {
+        Scene crashed = Scene.leaderless().process(new ServerProcess.Down(true));
+        assertThat(Plans.self(crashed.observation()).state()).isEqualTo(MemberState.CRASHED);
+        assertThat(Plans.self(crashed.config(config().pause()).observation()).state())
+                .isEqualTo(MemberState.STOPPED);
     }
 }

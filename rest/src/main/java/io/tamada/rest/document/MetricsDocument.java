@@ -135,7 +135,7 @@ public final class MetricsDocument {
         MemberState state =
                 facts.reading() == null || facts.state().equals("unknown")
                         ? null
-                        : facts.reading().state();
+                        : facts.reading().state().reported(facts.paused());
         metrics.gauge(
                 "patroni_postgres_state",
                 "State of PostgreSQL as Patroni numbers it, 5 is running, -1 is unknown.",

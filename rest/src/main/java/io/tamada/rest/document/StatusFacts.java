@@ -37,7 +37,7 @@ public record StatusFacts(
         }
         return reading.state() == MemberState.RUNNING && status == null
                 ? "unknown"
-                : reading.state().text();
+                : reading.state().reported(paused()).text();
     }
 
     /// The server's own word when it answers; what was published of it otherwise.
