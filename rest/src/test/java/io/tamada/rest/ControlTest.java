@@ -106,6 +106,83 @@ class ControlTest {
     }
 
     @Test
+    void unknownFieldsAreIgnoredWithAWarning() throws IOException {
+        world.store.thenShows(ledBy(B));
+        Wire.Reply reply =
+                command(
+                        "POST",
+                        "/switchover",
+                        """
+                        {"leader":"node-a","candidate":"node-b","number":7,"a\\r\\nb":{"x":[]}}""");
+        assertThat(reply.status()).as(reply.body()).isEqualTo(200);
+        assertThat(reply.head())
+                .containsIgnoringCase(
+                        "Warning: 299 - \"Unknown parameters were ignored: number, a??b\"");
+        assertReply(
+                "POST",
+                "/failover",
+                "{\"foo\":\"bar\"}",
+                400,
+                "Failover could be performed only to a specific candidate");
+        assertReply(
+                "POST",
+                "/reinitialize",
+                "{\"ticket\":\"OPS-1\"}",
+                503,
+                "I am the leader, can not reinitialize");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Candidate,candidate",
+        "canidate,candidate",
+        "candidate_name,candidate",
+        "laeder,leader",
+        "scheduledAt,scheduled_at",
+        "scheduled,scheduled_at",
+        "schedule_time,scheduled_at"
+    })
+    void aMisspelledFieldIsRefused(String written, String meant) throws IOException {
+        assertReply(
+                "POST",
+                "/switchover",
+                "{\"leader\":\"node-a\",\"%s\":\"x\"}".formatted(written),
+                400,
+                "Unknown parameter: %s. Did you mean %s? Nothing was changed."
+                        .formatted(written, meant));
+        assertThat(world.store.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POST,/switchover",
+        "POST,/failover",
+        "POST,/restart",
+        "POST,/reload",
+        "POST,/reinitialize",
+        "POST,/pooler",
+        "POST,/failsafe",
+        "POST,/ui/forward",
+        "DELETE,/restart",
+        "DELETE,/switchover",
+        "PATCH,/config",
+        "PUT,/config"
+    })
+    void aPageOfAnotherOriginChangesNothing(String method, String path) throws IOException {
+        Wire.Reply reply = Wire.command(port, method, path, "{}", "Origin: http://x:8080");
+        assertThat(reply.status()).isEqualTo(403);
+        assertThat(reply.body()).contains("another origin");
+        assertThat(world.reloads).isZero();
+    }
+
+    @Test
+    void thePageOfTheApiItselfMayChangeSomething() throws IOException {
+        assertThat(Wire.command(port, "POST", "/reload", "", "Origin: http://x").status())
+                .isEqualTo(202);
+        assertThat(world.reloads).isOne();
+    }
+
+    @Test
     void whoLeadsInsteadIsSaid() throws IOException {
         world.store.thenShows(ledBy(new MemberName("node-c")));
         assertReply(

@@ -54,7 +54,10 @@ final class RotatingFile implements LogSink {
                 free++;
             }
             for (int number = free; number > 1; number--) {
-                Files.move(numbered(number - 1), numbered(number), StandardCopyOption.REPLACE_EXISTING);
+                Files.move(
+                        numbered(number - 1),
+                        numbered(number),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
             Files.move(file, numbered(1), StandardCopyOption.REPLACE_EXISTING);
         }

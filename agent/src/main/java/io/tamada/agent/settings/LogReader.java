@@ -32,7 +32,8 @@ final class LogReader {
                         format.pattern(),
                         format.fields(),
                         dateFormat(section),
-                        section.integer("max_queue_size", defaults.maximumQueued(), 1, Integer.MAX_VALUE),
+                        section.integer(
+                                "max_queue_size", defaults.maximumQueued(), 1, Integer.MAX_VALUE),
                         directory == null || directory.isEmpty() ? null : Path.of(directory),
                         mode(section),
                         section.integer("file_num", defaults.fileNumber(), 0, Integer.MAX_VALUE),

@@ -171,7 +171,11 @@ final class Plans {
                 .tags(profile.tags())
                 .scheduledRestart(profile.scheduledRestart())
                 .proxyUrl(profile.proxyUrl())
-                .state(seen.postgres().process().state(seen.postgres().operation()).reported(seen.config().pause()))
+                .state(
+                        seen.postgres()
+                                .process()
+                                .state(seen.postgres().operation())
+                                .reported(seen.config().pause()))
                 .role(role(seen))
                 .whyNot(seen.postgres().storage().whyNoPrimary())
                 .timeline(status == null ? null : status.timeline())

@@ -122,6 +122,11 @@ public final class ControlApi {
         return urls;
     }
 
+    /// Why a request that a web page has sent must be refused; null if it may proceed.
+    public @Nullable String refusal(RequestOrigin origin) {
+        return origin.refusal(ports.settings().get(), memberUrls(ports.snapshots()));
+    }
+
     public Reply answer(Request request) {
         if (!request.path().startsWith(PAGE)) {
             return admit(request);
@@ -162,25 +167,31 @@ public final class ControlApi {
             case "POST /ui/inspect" -> Reply.json(200, ports.page().inspection().get());
             case "POST /ui/forward" -> withBody(request, b -> ports.page().forward(request, b));
             case "POST /pooler" -> withBody(request, this::poolerStep);
-            case "POST /switchover" ->
-                    withBody(
-                            request, b -> leaders.post(LeaderRequests.Action.SWITCHOVER, b, now()));
-            case "POST /failover" ->
-                    withBody(request, b -> leaders.post(LeaderRequests.Action.FAILOVER, b, now()));
+            case "POST /switchover" -> changeLeader(request, LeaderRequests.Action.SWITCHOVER);
+            case "POST /failover" -> changeLeader(request, LeaderRequests.Action.FAILOVER);
             case "DELETE /switchover" -> leaders.delete();
             case "PATCH /config" ->
                     withSettings(request, b -> configs.patch(b, caller, request.author()));
             case "PUT /config" ->
                     withSettings(request, b -> configs.put(b, caller, request.author()));
-            case "POST /restart" -> withOptionalBody(request, servers::restart);
+            case "POST /restart" -> withOptionalObject(request, singleValues(servers::restart));
             case "DELETE /restart" -> servers.forget();
-            case "POST /reinitialize" -> withOptionalBody(request, servers::reinitialize);
+            case "POST /reinitialize" ->
+                    withOptionalObject(
+                            request,
+                            knownFields(ServerRequests.REINITIALIZE_FIELDS, servers::reinitialize));
             case "POST /reload" -> {
                 ports.reload().run();
                 yield Reply.sentence(202, "reload scheduled");
             }
             default -> Reply.sentence(404, "there is nothing at " + request.path());
         };
+    }
+
+    private Reply changeLeader(Request request, LeaderRequests.Action action) {
+        return withObject(
+                request,
+                knownFields(LeaderRequests.FIELDS, body -> leaders.post(action, body, now())));
     }
 
     private Reply poolerStep(ObjectNode body) {
@@ -198,17 +209,36 @@ public final class ControlApi {
         Reply run(ObjectNode body);
     }
 
-    /// The parameters of a command are single values; a list that was passed over would make a
-    /// restart that was to be scheduled happen now.
     private static Reply withBody(Request request, Command command) {
-        return withObject(
-                request,
-                body -> {
-                    String nested = Body.nestedField(body);
-                    return nested == null
-                            ? command.run(body)
-                            : Reply.sentence(400, "'" + nested + "' has to be a single value");
-                });
+        return withObject(request, singleValues(command));
+    }
+
+    /// The parameters of a command are single values. If a list were ignored, a restart that was
+    /// to be scheduled would happen immediately.
+    private static Command singleValues(Command command) {
+        return body -> {
+            String nested = Body.nestedField(body);
+            return nested == null
+                    ? command.run(body)
+                    : Reply.sentence(400, "'" + nested + "' has to be a single value");
+        };
+    }
+
+    /// Runs the command without the fields that it does not know, and warns about them.
+    private static Command knownFields(Set<String> known, Command command) {
+        return body -> {
+            UnknownFields unknown = UnknownFields.of(body, known);
+            String misspelling = unknown.misspelling();
+            if (misspelling != null) {
+                return Reply.sentence(400, misspelling);
+            }
+            Reply reply = singleValues(command).run(body.retain(known));
+            if (!unknown.names().isEmpty()) {
+                LOG.warn("{}", unknown.warning());
+                reply.headers().put("Warning", "299 - \"" + unknown.warning() + "\"");
+            }
+            return reply;
+        };
     }
 
     /// An empty object would take every setting away; most likely somebody's variable was empty.
@@ -231,9 +261,9 @@ public final class ControlApi {
         };
     }
 
-    private static Reply withOptionalBody(Request request, Command command) {
+    private static Reply withOptionalObject(Request request, Command command) {
         return request.body() == null || request.body().isBlank()
                 ? command.run(Body.empty())
-                : withBody(request, command);
+                : withObject(request, command);
     }
 }

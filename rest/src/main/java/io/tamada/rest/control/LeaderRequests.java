@@ -80,16 +80,9 @@ final class LeaderRequests {
     }
 
     /// `member` is what older clients call the candidate.
-    private static final Set<String> KNOWN = Set.of("leader", "candidate", "member", SCHEDULED_AT);
+    static final Set<String> FIELDS = Set.of("leader", "candidate", "member", SCHEDULED_AT);
 
-    /// A mistyped word would be passed over: another member would lead, or this one now.
     private static @Nullable String whyNotUnderstood(ObjectNode body) {
-        for (String field : (Iterable<String>) body::fieldNames) {
-            if (!KNOWN.contains(field)) {
-                return "Unknown parameter: %s; known are leader, candidate and %s"
-                        .formatted(field, SCHEDULED_AT);
-            }
-        }
         JsonNode at = body.path(SCHEDULED_AT);
         return at.isTextual() && at.textValue().isBlank()
                 ? SCHEDULED_AT + " is empty; leave it out for now"

@@ -34,7 +34,7 @@ final class ServerRequests {
 
     private static final String NO_TIMEOUT = "Timeout should be a positive number of seconds";
 
-    private static final Set<String> OF_A_COPY = Set.of("force", "from-leader", "from_leader");
+    static final Set<String> REINITIALIZE_FIELDS = Set.of("force", "from-leader", "from_leader");
 
     private final SnapshotBoard snapshots;
     private final OrderBoard orders;
@@ -272,9 +272,6 @@ final class ServerRequests {
 
     Reply reinitialize(ObjectNode body) {
         for (Map.Entry<String, JsonNode> field : body.properties()) {
-            if (!OF_A_COPY.contains(field.getKey())) {
-                return Reply.sentence(400, "Unknown parameter of reinitialize: " + field.getKey());
-            }
             if (!field.getValue().isNull() && Body.truth(field.getValue()) == null) {
                 return Reply.sentence(400, Body.noTruth(field.getKey(), field.getValue()));
             }

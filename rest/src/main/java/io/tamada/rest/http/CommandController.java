@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import io.micronaut.http.HttpHeaders;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
@@ -18,6 +19,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.tamada.rest.control.ControlApi;
 import io.tamada.rest.control.Reply;
+import io.tamada.rest.control.RequestOrigin;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,10 @@ final class CommandController {
     @Post("/failsafe")
     @ExecuteOn(TaskExecutors.IO)
     HttpResponse<byte[]> failsafe(HttpRequest<?> request, @Body @Nullable String body) {
+        HttpResponse<byte[]> refused = refuseForeignPage(request);
+        if (refused != null) {
+            return refused;
+        }
         FailsafeApi.Reply reply =
                 failsafe.post(
                         request.getRemoteAddress().getAddress(),
@@ -110,6 +116,10 @@ final class CommandController {
     }
 
     private HttpResponse<byte[]> answer(HttpRequest<?> request, @Nullable String body) {
+        HttpResponse<byte[]> refused = refuseForeignPage(request);
+        if (refused != null) {
+            return refused;
+        }
         String path = request.getPath();
         if (isGivenUp(request)) {
             LOG.warn(
@@ -137,6 +147,29 @@ final class CommandController {
                         .body(reply.body());
         reply.headers().forEach(response::header);
         return response;
+    }
+
+    private @Nullable HttpResponse<byte[]> refuseForeignPage(HttpRequest<?> request) {
+        HttpHeaders headers = request.getHeaders();
+        String refusal =
+                control.refusal(
+                        new RequestOrigin(
+                                headers.get("Origin"),
+                                headers.get("Sec-Fetch-Site"),
+                                headers.get("Host"),
+                                headers.get("X-Forwarded-Host")));
+        if (refusal == null) {
+            return null;
+        }
+        LOG.warn(
+                "{} {} from {} was refused: {}",
+                request.getMethodName(),
+                request.getPath(),
+                request.getRemoteAddress().getAddress().getHostAddress(),
+                refusal);
+        return HttpResponse.<byte[]>status(HttpStatus.FORBIDDEN)
+                .contentType(Reply.Form.SENTENCE.contentType())
+                .body(refusal.getBytes(StandardCharsets.UTF_8));
     }
 
     private static boolean isGivenUp(HttpRequest<?> request) {
