@@ -51,6 +51,33 @@ class StandbyClusterTest {
                 () -> Sql.peek(node.postgresPort(), "SELECT count(*) FROM far"));
     }
 
+    private static void awaitConnectionName(TestNode source, String pattern) {
+        String names = "SELECT string_agg(application_name, ',') FROM pg_stat_replication WHERE state = 'streaming'";
+        Await.until(
+                "a standby named " + pattern,
+                BACK,
+                () -> Sql.peek(source.postgresPort(), names).matches(pattern),
+                () -> Sql.peek(source.postgresPort(), names));
+    }
+
+    @Test
+    void theLeaderUsesItsPlainNameWhileTheSlotOfThatNameIsALeftover() throws Exception {
+        ClusterPlan oneNode = ClusterPlan.threeNodes().withNodes(1);
+        TestNode source =
+                CLUSTERS.planned(oneNode.withDcs("ignore_slots", "[{name: node1}]"))
+                        .start()
+                        .awaitOnePrimaryAndStreaming(1, BACK);
+        int port = source.postgresPort();
+        Sql.execute(port, "SELECT pg_create_physical_replication_slot('node1', true)");
+        Sql.execute(port, "CREATE TABLE far AS SELECT 1 AS n");
+        CLUSTERS.planned(oneNode.withDcs("standby_cluster", "{host: 127.0.0.1, port: %d}".formatted(port)))
+                .start();
+        awaitConnectionName(source, "node1");
+
+        Sql.execute(port, "SELECT pg_replication_slot_advance('node1', pg_current_wal_flush_lsn())");
+        awaitConnectionName(source, "node1@.+");
+    }
+
     @Test
     void aStandbyClusterFollowsFailsOverAndIsPromoted() throws Exception {
         TestCluster site = CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(2)).start();

@@ -3,6 +3,7 @@ package io.tamada.postgres.server;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotName;
+import io.tamada.core.wal.Lsn;
 import io.tamada.postgres.server.Sessions.Kind;
 import io.tamada.postgres.settings.PostgresSettings.Role;
 import java.sql.Connection;
@@ -11,6 +12,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,15 +21,23 @@ import org.slf4j.LoggerFactory;
 /// A member of the same name there would be taken to have what only this one has, since PostgreSQL
 /// knows a synchronous standby by `application_name` alone.
 ///
-/// Not known is not free: the name is used only as long as the other cluster says so.
+/// The plain name is used only while the source confirms that it is safe: the source does not wait
+/// for a standby of that name, and it has no slot of that name. A leftover slot is tolerated while
+/// the source has no synchronous standby at all.
 final class UpstreamNameCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamNameCheck.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
     private static final Duration ASK_EVERY = Duration.ofSeconds(5);
+
+    /// The member of a leftover slot may return, so such a slot is checked more often.
+    private static final Duration LEFTOVER_CHECK_INTERVAL = Duration.ofSeconds(1);
+
     private static final int FIRST_THAT_TELLS_OF_SLOTS = 15;
 
     private final InstanceParts instance;
+    private final NamesakeSlot namesake = new NamesakeSlot();
+    private boolean leftoverSlot;
     private long askedAtNanos = System.nanoTime() - ASK_EVERY.toNanos();
 
     UpstreamNameCheck(InstanceParts instance) {
@@ -38,9 +49,11 @@ final class UpstreamNameCheck {
     /// @param server of the other cluster.
     /// @return whether the answer is another one than before.
     boolean look(Upstream server) {
-        if (System.nanoTime() - askedAtNanos < ASK_EVERY.toNanos()) {
+        Duration interval = leftoverSlot ? LEFTOVER_CHECK_INTERVAL : ASK_EVERY;
+        if (System.nanoTime() - askedAtNanos < interval.toNanos()) {
             return false;
         }
+        leftoverSlot = false;
         boolean isFree = isFree(server);
         askedAtNanos = System.nanoTime();
         return instance.configuration().useOwnNameThere(isFree);
@@ -56,28 +69,48 @@ final class UpstreamNameCheck {
             if (connection.getMetaData().getDatabaseMajorVersion() < FIRST_THAT_TELLS_OF_SLOTS) {
                 return false;
             }
-            return !isWaitedFor(statement, name)
-                    && (slot.equals(instance.configuration().slotThere())
-                            || !hasSlot(statement, slot));
+            Set<String> awaited = synchronousStandbys(statement);
+            if (awaited.contains(name.toLowerCase(Locale.ROOT))) {
+                return false;
+            }
+            Lsn position =
+                    slot.equals(instance.configuration().slotThere())
+                            ? null
+                            : slotPosition(statement, slot);
+            if (position == null) {
+                namesake.dropped();
+                return true;
+            }
+            leftoverSlot = namesake.isLeftover(position, flushed(statement)) && awaited.isEmpty();
+            return leftoverSlot;
         } catch (SQLException failure) {
             LOG.debug("{} does not tell its members: {}", server, failure.getMessage());
             return false;
         }
     }
 
-    private static boolean isWaitedFor(Statement statement, String name) throws SQLException {
+    private static Set<String> synchronousStandbys(Statement statement) throws SQLException {
         try (ResultSet row = statement.executeQuery("SHOW synchronous_standby_names")) {
-            return row.next()
-                    && StandbyNames.parse(row.getString(1))
-                            .names()
-                            .contains(name.toLowerCase(Locale.ROOT));
+            return row.next() ? Set.copyOf(StandbyNames.parse(row.getString(1)).names()) : Set.of();
         }
     }
 
-    /// A leader has a slot for each member of its own, from before its data are copied.
-    private static boolean hasSlot(Statement statement, String slot) throws SQLException {
+    /// A leader has a slot for each of its members, from before the member is cloned.
+    ///
+    /// @return null if there is no such slot.
+    private static @Nullable Lsn slotPosition(Statement statement, String slot) throws SQLException {
         try (ResultSet row = statement.executeQuery("READ_REPLICATION_SLOT " + slot)) {
-            return row.next() && row.getString(1) != null;
+            if (!row.next() || row.getString("slot_type") == null) {
+                return null;
+            }
+            String position = row.getString("restart_lsn");
+            return position == null ? Lsn.ZERO : Lsn.parse(position);
+        }
+    }
+
+    private static Lsn flushed(Statement statement) throws SQLException {
+        try (ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
+            return row.next() ? Lsn.parse(row.getString("xlogpos")) : Lsn.ZERO;
         }
     }
 }
