@@ -67,7 +67,7 @@ class CliTest {
 
         assertThat(cluster.tamada("restart", scope, first.name(), "--force"))
                 .contains("Success: restart on member " + first.name());
-        assertThat(cluster.tamada("reload", scope, "--force"))
+        assertThat(cluster.tamada("reload", "--force"))
                 .contains("Reload request received for member " + second.name());
         assertThat(cluster.tamada("reinit", scope, first.name(), "--force", "--wait"))
                 .contains("Success: reinitialize for member " + first.name())

@@ -12,9 +12,9 @@ import picocli.CommandLine.Parameters;
 abstract class MembersCommand extends ControlCommand {
 
     @Parameters(
-            arity = "1..*",
-            paramLabel = "CLUSTER [MEMBER...]",
-            description = "The cluster, and its members that are meant; default: all.")
+            arity = "0..*",
+            paramLabel = "[CLUSTER [MEMBER...]]",
+            description = "The cluster and the members to act on. Default: all members of the cluster in the configuration file.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -26,11 +26,11 @@ abstract class MembersCommand extends ControlCommand {
     private RoleChoice role = RoleChoice.ANY;
 
     Place place(StoreOptions store) throws StoreOptions.Failure {
-        return place(store, names.getFirst());
+        return place(store, names.isEmpty() ? null : names.getFirst());
     }
 
     /// Those that are meant; after the table of all.
     List<Member> members(Place place) throws StoreOptions.Failure {
-        return members(place, role, names.subList(1, names.size()));
+        return members(place, role, names.stream().skip(1).toList());
     }
 }
