@@ -4,43 +4,97 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.agent.settings.YamlDocument;
+import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.dcs.codec.Secrets;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 
-/// Takes secrets out of what goes into a report.
+/// Removes secrets from the files of one report. It remembers the values that it has omitted from
+/// the configuration, and masks them wherever a log or a journal repeats them.
 final class Redaction {
 
-    private Redaction() {}
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    /// A node's file as JSON. Comments go, as do webhooks, whose URLs are secrets, and extra
-    /// headers.
-    static String configuration(String yaml) {
+    /// Masking a shorter text would hit ordinary words and numbers.
+    private static final int SHORTEST_MASKED = 6;
+
+    /// PostgreSQL replaces `%p`, `%f` and `%r` before it logs a command.
+    private static final Pattern PLACEHOLDER = Pattern.compile("%[pfr]");
+
+    private static final Pattern SEPARATOR = Pattern.compile("[\\s\"'=:;&?|@/]+");
+
+    /// Program names, paths, host addresses and options, which the logs need to stay readable.
+    private static final Pattern ORDINARY_WORD = Pattern.compile("[a-z_./-]*|[0-9.]*\\.[0-9]*");
+
+    /// The longest first, so that a whole command is masked before its parts.
+    private final SortedSet<String> masked =
+            new TreeSet<>(
+                    Comparator.comparingInt(String::length)
+                            .reversed()
+                            .thenComparing(Comparator.naturalOrder()));
+
+    /// A configuration in YAML or JSON, as JSON without comments.
+    String configuration(String yaml) {
         if (!(YamlDocument.parse(yaml, "the file")
                 instanceof YamlDocument.Result.Read(Map<?, ?> value))) {
-            return "It is not valid YAML.\n";
+            return "The configuration is not valid YAML.\n";
         }
-        JsonNode tree = new ObjectMapper().valueToTree(value);
-        // Patroni's older form of restapi.authentication is `auth: USER:PASSWORD`.
-        for (String name :
-                List.of("webhooks", "auth", "http_extra_headers", "https_extra_headers")) {
-            tree.findParents(name).forEach(parent -> ((ObjectNode) parent).put(name, "***"));
-        }
-        return Secrets.hidden(tree).toPrettyString();
+        return ExportFilter.configuration(JSON.valueToTree(value), this::remember).toPrettyString();
     }
 
-    /// JSON stays JSON.
-    static String text(String text) {
-        try {
-            JsonNode tree =
-                    new ObjectMapper()
-                            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                            .readTree(text);
-            return Secrets.hidden(tree).toPrettyString();
-        } catch (JsonProcessingException plain) {
-            return Secrets.hidden(text);
+    private void remember(String value) {
+        PLACEHOLDER.splitAsStream(value).map(String::strip).forEach(this::mask);
+        SEPARATOR.splitAsStream(value).forEach(this::mask);
+    }
+
+    private void mask(String text) {
+        if (text.length() >= SHORTEST_MASKED && !ORDINARY_WORD.matcher(text).matches()) {
+            masked.add(text);
         }
+    }
+
+    /// Any other file. A JSON document remains valid JSON.
+    String file(String content) {
+        try {
+            return Secrets.hidden(redact(JSON.readTree(content))).toPrettyString();
+        } catch (JsonProcessingException notJson) {
+            return redact(content);
+        }
+    }
+
+    private JsonNode redact(JsonNode node) {
+        switch (node) {
+            case ObjectNode object ->
+                    object.properties()
+                            .forEach(
+                                    entry ->
+                                            entry.setValue(
+                                                    ExportFilter.isCommand(entry.getKey())
+                                                            ? new TextNode(ExportFilter.OMITTED)
+                                                            : redact(entry.getValue())));
+            case ArrayNode list -> {
+                for (int i = 0; i < list.size(); i++) {
+                    list.set(i, redact(list.get(i)));
+                }
+            }
+            default -> {}
+        }
+        return node.isTextual() ? new TextNode(redact(node.textValue())) : node;
+    }
+
+    private String redact(String text) {
+        String result = ExportFilter.text(text);
+        for (String value : masked) {
+            result = result.replace(value, ExportFilter.OMITTED);
+        }
+        return result;
     }
 }

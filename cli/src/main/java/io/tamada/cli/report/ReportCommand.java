@@ -17,6 +17,7 @@ import io.tamada.cli.view.ClusterEvents;
 import io.tamada.cli.view.MembersAlone;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.ControlStore;
+import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.server.Inspection;
 import io.tamada.postgres.settings.PostgresSettings;
@@ -62,6 +63,7 @@ public final class ReportCommand extends StoreCommand {
     private @Nullable Path output;
 
     private final Map<String, String> files = new TreeMap<>();
+    private final Redaction redaction = new Redaction();
 
     private interface Source {
         String read() throws Failure, IOException;
@@ -76,7 +78,7 @@ public final class ReportCommand extends StoreCommand {
             if (story == null) {
                 throw new Failure(1, "no failover is among the last events of " + scope);
             }
-            print(story);
+            print(ExportFilter.text(story));
             return;
         }
         ofThisNode(store);
@@ -93,7 +95,7 @@ public final class ReportCommand extends StoreCommand {
                                         + ".zip");
         write(file);
         print(
-                "Wrote %s. Passwords are blotted out; logs may quote data, so read it before you pass it on.%n"
+                "Wrote %s. Passwords, commands and URLs are omitted. Logs may quote data, so read the archive before you share it.%n"
                         .formatted(file));
     }
 
@@ -109,7 +111,7 @@ public final class ReportCommand extends StoreCommand {
                                         System.getProperty("os.arch")));
         Path file = store.place();
         if (file != null) {
-            add("configuration.json", () -> Redaction.configuration(TextFile.read(file)));
+            add("configuration.json", () -> redaction.configuration(TextFile.read(file)));
         }
         AgentSettings agent = store.agent();
         if (agent != null) {
@@ -127,7 +129,7 @@ public final class ReportCommand extends StoreCommand {
         try {
             StoreOptions.Cluster cluster = StoreOptions.read(store.settings(), scope);
             ControlStore.StoredConfig config = cluster.seen().config();
-            add("dynamic-configuration.json", () -> config == null ? "{}" : config.json());
+            add("dynamic-configuration.json", () -> config == null ? "{}" : redaction.configuration(config.json()));
             add(
                     "events.json",
                     () ->
@@ -172,7 +174,7 @@ public final class ReportCommand extends StoreCommand {
 
     private void add(String name, Source source) {
         try {
-            files.put(name, Redaction.text(source.read()));
+            files.put(name, source.read());
         } catch (Failure | IOException failure) {
             files.put(name, "It cannot be read: " + failure.getMessage());
         }
@@ -188,7 +190,7 @@ public final class ReportCommand extends StoreCommand {
                                                 PosixFilePermissions.fromString("rw-------")))))) {
             for (Map.Entry<String, String> one : files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(one.getKey()));
-                zip.write(one.getValue().getBytes(StandardCharsets.UTF_8));
+                zip.write(redaction.file(one.getValue()).getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException failure) {
             throw new Failure(

@@ -41,11 +41,7 @@ public final class Secrets {
             case ObjectNode object -> {
                 ObjectNode copy = Json.object();
                 for (Map.Entry<String, JsonNode> entry : sorted(object).entrySet()) {
-                    boolean secret =
-                            NAME.matcher(entry.getKey()).find()
-                                    && !NO_SECRETS.contains(entry.getKey())
-                                    && !entry.getValue().isNull();
-                    if (secret) {
+                    if (isSecretName(entry.getKey()) && !entry.getValue().isNull()) {
                         copy.put(entry.getKey(), HIDDEN);
                     } else {
                         copy.set(entry.getKey(), hidden(entry.getValue()));
@@ -62,6 +58,10 @@ public final class Secrets {
                     Json.object().textNode(hidden(text.textValue()));
             default -> node;
         };
+    }
+
+    static boolean isSecretName(String name) {
+        return NAME.matcher(name).find() && !NO_SECRETS.contains(name);
     }
 
     public static String hidden(String text) {

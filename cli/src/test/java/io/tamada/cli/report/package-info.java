@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.cli.report;
+
+import org.jspecify.annotations.NullMarked;

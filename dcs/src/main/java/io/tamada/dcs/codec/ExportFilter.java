@@ -1,0 +1,154 @@
+package io.tamada.dcs.codec;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tamada.core.cluster.ConfigChange;
+import io.tamada.dcs.kv.Bytes;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Redacts what leaves the cluster: report archives, events and webhooks.
+///
+/// [Secrets] looks for known words, which is not enough here, because a command or a URL can carry
+/// a credential in any form. This filter omits the whole value of commands, callbacks, URLs,
+/// connection strings, and settings whose meaning Tamada does not know.
+public final class ExportFilter {
+
+    public static final String OMITTED = "***";
+
+    /// Settings that hold a command or a credential. Everything below them is omitted too.
+    private static final Pattern SENSITIVE_SETTING =
+            Pattern.compile(
+                    "(^|\\.)(callbacks|before_stop|pre_promote|post_bootstrap|post_init|webhooks"
+                            + "|auth|https?_extra_headers|static_fields)(\\.|$)"
+                            + "|(command|cmd|conninfo|script|key|pwd|[._-]pass)(\\.|$)");
+
+    /// A subsection of `postgresql` or `bootstrap` that is not listed here belongs to a user's
+    /// script, and its values are passed to that script as options.
+    private static final Pattern SCRIPT_OPTION =
+            Pattern.compile(
+                    "(^|\\.)postgresql\\.(?!(parameters|recovery_conf|authentication|basebackup"
+                            + "|bin_name)\\.)[^.]+\\."
+                            + "|^bootstrap\\.(?!(dcs|initdb|users)\\.)[^.]+\\.");
+
+    /// The parameters of PostgreSQL itself have no dot in their names.
+    private static final Pattern SERVER_PARAMETER = Pattern.compile("\\.parameters\\.[^.]+$");
+
+    private static final Pattern EXTENSION_PARAMETER = Pattern.compile("\\.parameters\\.[^.]+\\.");
+
+    /// A short number with an optional unit, or a Boolean value.
+    private static final Pattern MEASURE =
+            Pattern.compile("(?i)-?[0-9.]{1,5} ?(|[kmgt]?b|[mu]?s|min|h|d)|on|off|true|false");
+
+    private static final Pattern ACCESS_RULES = Pattern.compile("(^|\\.)pg_(hba|ident)$");
+    private static final Pattern AUTHENTICATION_OPTIONS = Pattern.compile("(?s)=.*");
+    private static final Pattern FREE_TEXT = Pattern.compile("[\\s=]");
+
+    /// The places where PostgreSQL, and the events of earlier releases, quote a command.
+    private static final Pattern QUOTED_COMMAND =
+            Pattern.compile(
+                    "(?i)(command was: |(?:_command|conninfo)\"? ?(?:changed to|from|=|:)? "
+                            + "(?=[\"']|unset to))[^\\n]*+");
+
+    private static final Pattern URL = Pattern.compile("://([^\\s\"'<>]++)");
+
+    /// The addresses that members publish, which a report needs.
+    private static final Pattern MEMBER_URL =
+            Pattern.compile("[\\w.:\\[\\]-]+:[0-9]+(/(patroni|postgres)?)?[),.;:]*");
+
+    private ExportFilter() {}
+
+    /// A node's configuration, or the dynamic configuration, with sensitive values omitted.
+    ///
+    /// @param omitted receives each value that was omitted.
+    public static JsonNode configuration(JsonNode document, Consumer<String> omitted) {
+        return Secrets.hidden(filter("", document, omitted));
+    }
+
+    /// A message or a part of a log, without quoted commands, URLs and passwords.
+    public static String text(String text) {
+        String withoutCommands = QUOTED_COMMAND.matcher(text).replaceAll("$1" + OMITTED);
+        return Secrets.hidden(
+                URL.matcher(withoutCommands)
+                        .replaceAll(
+                                url ->
+                                        MEMBER_URL.matcher(url.group(1)).matches()
+                                                ? "$0"
+                                                : "://" + OMITTED));
+    }
+
+    /// Whether the PostgreSQL parameter of this name holds a command or a connection string.
+    public static boolean isCommand(String parameter) {
+        return parameter.endsWith("_command") || parameter.endsWith("conninfo");
+    }
+
+    /// Describes the change of one setting for an event.
+    public static String change(ConfigChange.Setting setting) {
+        String from = value(setting.path(), setting.from());
+        String to = value(setting.path(), setting.to());
+        if (!from.equals(OMITTED) && !to.equals(OMITTED)) {
+            return "%s from %s to %s".formatted(setting.path(), from, to);
+        }
+        if (setting.to() == null) {
+            return setting.path() + " was removed";
+        }
+        return setting.path() + (setting.from() == null ? " was set" : " was changed");
+    }
+
+    /// The history truncates long values. Such a value is not valid JSON, and is omitted.
+    private static String value(String path, @Nullable String json) {
+        if (json == null) {
+            return "unset";
+        }
+        JsonNode parsed = Json.parse(Bytes.utf8(json));
+        JsonNode shown = parsed == null ? null : filter(path, parsed, _ -> {});
+        return shown == null || OMITTED.equals(shown.textValue()) ? OMITTED : Json.text(shown);
+    }
+
+    private static JsonNode filter(String path, JsonNode node, Consumer<String> omitted) {
+        if (node instanceof ObjectNode object) {
+            ObjectNode copy = Json.object();
+            for (var entry : object.properties()) {
+                String below = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
+                copy.set(entry.getKey(), filter(below, entry.getValue(), omitted));
+            }
+            return copy;
+        }
+        if (node instanceof ArrayNode list) {
+            ArrayNode copy = Json.array();
+            list.forEach(item -> copy.add(filter(path, item, omitted)));
+            return copy;
+        }
+        if (node.isNull() || node.isBoolean()) {
+            return node;
+        }
+        String setting = path.toLowerCase(Locale.ROOT);
+        if (ACCESS_RULES.matcher(setting).find()) {
+            Matcher options = AUTHENTICATION_OPTIONS.matcher(node.asText());
+            return new TextNode(options.replaceFirst("=" + OMITTED));
+        }
+        if (isSensitive(setting, node.asText())) {
+            omitted.accept(node.asText());
+            return new TextNode(OMITTED);
+        }
+        return node;
+    }
+
+    private static boolean isSensitive(String setting, String value) {
+        if (SENSITIVE_SETTING.matcher(setting).find()
+                || SCRIPT_OPTION.matcher(setting).find()
+                || Secrets.isSecretName(setting.substring(setting.lastIndexOf('.') + 1))
+                || value.contains("://")) {
+            return true;
+        }
+        if (EXTENSION_PARAMETER.matcher(setting).find()) {
+            return !MEASURE.matcher(value).matches();
+        }
+        return !SERVER_PARAMETER.matcher(setting).find() && FREE_TEXT.matcher(value).find();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.rest.control;
+
+import org.jspecify.annotations.NullMarked;
