@@ -4,7 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.agent.journal.Event;
 import io.tamada.agent.settings.Webhook;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.dcs.codec.Secrets;
+import io.tamada.dcs.codec.ExportFilter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ public record EventLog(
         Map<String, Long> counted = new TreeMap<>(counts);
         long seq = last();
         for (ClusterEvent event : news) {
-            String reason = Secrets.hidden(event.reason());
+            String reason = ExportFilter.text(event.reason());
             all.add(
                     event.with()
                             .seq(++seq)

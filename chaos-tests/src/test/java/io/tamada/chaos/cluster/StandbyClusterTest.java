@@ -52,7 +52,8 @@ class StandbyClusterTest {
     }
 
     private static void awaitConnectionName(TestNode source, String pattern) {
-        String names = "SELECT string_agg(application_name, ',') FROM pg_stat_replication WHERE state = 'streaming'";
+        String names =
+                "SELECT string_agg(application_name, ',') FROM pg_stat_replication WHERE state = 'streaming'";
         Await.until(
                 "a standby named " + pattern,
                 BACK,
@@ -70,11 +71,14 @@ class StandbyClusterTest {
         int port = source.postgresPort();
         Sql.execute(port, "SELECT pg_create_physical_replication_slot('node1', true)");
         Sql.execute(port, "CREATE TABLE far AS SELECT 1 AS n");
-        CLUSTERS.planned(oneNode.withDcs("standby_cluster", "{host: 127.0.0.1, port: %d}".formatted(port)))
+        CLUSTERS.planned(
+                        oneNode.withDcs(
+                                "standby_cluster", "{host: 127.0.0.1, port: %d}".formatted(port)))
                 .start();
         awaitConnectionName(source, "node1");
 
-        Sql.execute(port, "SELECT pg_replication_slot_advance('node1', pg_current_wal_flush_lsn())");
+        Sql.execute(
+                port, "SELECT pg_replication_slot_advance('node1', pg_current_wal_flush_lsn())");
         awaitConnectionName(source, "node1@.+");
     }
 

@@ -14,7 +14,8 @@ abstract class MembersCommand extends ControlCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "[CLUSTER [MEMBER...]]",
-            description = "The cluster and the members to act on. Default: all members of the cluster in the configuration file.")
+            description =
+                    "The cluster and the members to act on. Default: all members of the cluster in the configuration file.")
     private List<String> names = new ArrayList<>();
 
     @Option(

@@ -129,7 +129,9 @@ public final class ReportCommand extends StoreCommand {
         try {
             StoreOptions.Cluster cluster = StoreOptions.read(store.settings(), scope);
             ControlStore.StoredConfig config = cluster.seen().config();
-            add("dynamic-configuration.json", () -> config == null ? "{}" : redaction.configuration(config.json()));
+            add(
+                    "dynamic-configuration.json",
+                    () -> config == null ? "{}" : redaction.configuration(config.json()));
             add(
                     "events.json",
                     () ->

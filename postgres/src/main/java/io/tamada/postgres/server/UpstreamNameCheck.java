@@ -98,7 +98,8 @@ final class UpstreamNameCheck {
     /// A leader has a slot for each of its members, from before the member is cloned.
     ///
     /// @return null if there is no such slot.
-    private static @Nullable Lsn slotPosition(Statement statement, String slot) throws SQLException {
+    private static @Nullable Lsn slotPosition(Statement statement, String slot)
+            throws SQLException {
         try (ResultSet row = statement.executeQuery("READ_REPLICATION_SLOT " + slot)) {
             if (!row.next() || row.getString("slot_type") == null) {
                 return null;
