@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.tamada.rest.control.StartCheck;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.log.AgentLog;
@@ -67,6 +68,7 @@ final class AgentApi {
                                 new HttpPeerProbe(SettingsMapping.peers(shared.settings.get())),
                                 shared.orders,
                                 new ServerConfigCheck(shared.settings, postgres),
+                                new StartCheck(() -> postgres.restartCheck().whyNoStart()),
                                 shared.clock,
                                 shared.waker::wake,
                                 reload,

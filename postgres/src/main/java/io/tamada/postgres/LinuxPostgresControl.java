@@ -1,5 +1,6 @@
 package io.tamada.postgres;
 
+import io.tamada.postgres.config.RestartCheck;
 import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.port.PostgresControl;
@@ -219,6 +220,11 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     /// For configurations that are not in force yet.
     public ConfigurationCheck configurationCheck() {
         return check;
+    }
+
+    /// Checks whether the server would start again.
+    public RestartCheck restartCheck() {
+        return instance.configuration().restartCheck();
     }
 
     /// For those that fence.

@@ -1,5 +1,7 @@
 package io.tamada.rest;
 
+import java.util.concurrent.Callable;
+import io.tamada.rest.control.StartCheck;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -364,6 +366,9 @@ public final class World implements TimeSource {
 
     public final FakeMonitoring monitoring = new FakeMonitoring();
 
+    /// What the trial start finds.
+    public volatile Callable<List<String>> trialStart = List::of;
+
     public ControlApi control() {
         TimeSource real = () -> new Monotonic(System.nanoTime());
         return new ControlApi(
@@ -390,6 +395,7 @@ public final class World implements TimeSource {
                                 return unknownKeys;
                             }
                         },
+                        new StartCheck(() -> trialStart.call()),
                         real,
                         () -> wakes++,
                         () -> reloads++,

@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import io.tamada.rest.control.StartCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.companion.LaterSignal;
 import io.tamada.agent.events.ClusterEvent;
@@ -145,6 +146,17 @@ public final class DrillCommand extends ControlCommand {
                 throw new Failure(
                         1,
                         "the drill is refused: the agent of " + member.name() + " does not answer");
+            }
+            StartCheck.Result start =
+                    member.equals(leader)
+                            ? StartCheck.Result.parse(
+                                    place.api().send(member, "POST", StartCheck.PATH, "{}").text())
+                            : null;
+            if (start != null && start.fails()) {
+                throw new Failure(
+                        1,
+                        "the drill is refused: PostgreSQL on %s would not start again: %s"
+                                .formatted(member.name(), start.summary()));
             }
             if (drill == Drill.NODE
                     && status.at("/tamada/watchdog/state").asText().equals("armed")) {

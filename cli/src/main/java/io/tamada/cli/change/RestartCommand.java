@@ -51,6 +51,12 @@ public final class RestartCommand extends MembersCommand {
             description = "ISO 8601; default: now.")
     private @Nullable String scheduled;
 
+    @Option(
+            names = {"--skip-start-check"},
+            description =
+                    "Restart even if a trial start shows that the server would not start again.")
+    private boolean skipsStartCheck;
+
     @Override
     public void run(StoreOptions store) throws StoreOptions.Failure {
         Place place = place(store);
@@ -119,6 +125,9 @@ public final class RestartCommand extends MembersCommand {
         }
         if (when != null) {
             body.put("schedule", when);
+        }
+        if (skipsStartCheck) {
+            body.put("skip_start_check", true);
         }
         if (timeout != null) {
             body.put("timeout", timeout);

@@ -152,6 +152,7 @@ public final class DoctorCommand extends StoreCommand {
         checks.leader(view, said);
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
         said.forEach((name, answer) -> checks.member(view, name, answer));
+        new StartChecks(diagnosis).run(api, view.members(), said);
     }
 
     private static void poolers(List<MemberPooler> poolers, Diagnosis diagnosis) {
@@ -186,6 +187,7 @@ public final class DoctorCommand extends StoreCommand {
         ClusterView view = MembersAlone.view(members, whys);
         MemberChecks checks = new MemberChecks(scope, diagnosis);
         said.forEach((name, answer) -> checks.member(view, name, answer));
+        new StartChecks(diagnosis).run(api, view.members(), said);
     }
 
     private static MemberChecks.Said ask(MemberApi api, Member member) {

@@ -102,7 +102,7 @@ public final class ConfigurationFiles {
             throws IOException {
         Files.createDirectories(Objects.requireNonNull(settings.pgpass().getParent()));
         boolean changed = DurableFiles.replace(settings.pgpass(), Passfile.ofReplication(settings));
-        keepOriginal();
+        new BaseConfiguration(settings).provide();
         // Patroni may have left it open, and there are passwords in some people's commands.
         DurableFiles.closeToOthers(main());
         changed |=
@@ -120,21 +120,6 @@ public final class ConfigurationFiles {
 
     public Path main() {
         return settings.configFiles().resolve("postgresql.conf");
-    }
-
-    private void keepOriginal() throws IOException {
-        Path base = settings.configFiles().resolve(BASE);
-        if (Files.exists(base)) {
-            return;
-        }
-        Path inData = settings.dataDirectory().resolve("postgresql.conf");
-        if (Files.exists(main())) {
-            Files.move(main(), base);
-        } else if (Files.exists(inData)) {
-            Files.copy(inData, base);
-        } else {
-            DurableFiles.replace(base, "");
-        }
     }
 
     /// @param customConf the user's file to include in place of the original one; null for none.

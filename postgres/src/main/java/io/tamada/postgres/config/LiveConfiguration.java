@@ -216,6 +216,10 @@ public final class LiveConfiguration {
         return upstream;
     }
 
+    public RestartCheck restartCheck() {
+        return new RestartCheck(settings, state, directory, this);
+    }
+
     public ConfigurationFiles files() {
         return files;
     }

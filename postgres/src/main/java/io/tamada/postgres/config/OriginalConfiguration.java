@@ -56,7 +56,8 @@ public final class OriginalConfiguration {
         Path configuration = settings.configFiles();
         if (Files.exists(kept.resolve(WAY_BACK))
                 || Files.notExists(settings.dataDirectory().resolve("PG_VERSION"))
-                || Files.exists(configuration.resolve(ConfigurationFiles.BASE))) {
+                || Files.exists(configuration.resolve(ConfigurationFiles.BASE))
+                || BaseConfiguration.isGenerated(configuration.resolve("postgresql.conf"))) {
             return;
         }
         Files.createDirectories(kept);

@@ -72,6 +72,22 @@ public final class ServerPlaces {
         return mistakes;
     }
 
+    /// The same for the values that all configuration files together give. A missing socket
+    /// directory is created at a start only if the agent's own parameters name it.
+    static List<String> unusableAtNextStart(
+            Path data, SortedMap<String, String> own, SortedMap<String, String> effective)
+            throws IOException {
+        List<String> reasons = unusable(data, effective);
+        List<Path> created = named(data, own.getOrDefault(SOCKETS, ""));
+        for (Path place : named(data, effective.getOrDefault(SOCKETS, ""))) {
+            if (!created.contains(place) && Files.notExists(place)) {
+                reasons.add(
+                        "the socket directory %s (%s) does not exist".formatted(place, SOCKETS));
+            }
+        }
+        return reasons;
+    }
+
     private static void note(Path place, String parameter, Path data, List<String> mistakes)
             throws IOException {
         Path there = place;
@@ -103,7 +119,7 @@ public final class ServerPlaces {
     private static List<Path> named(Path data, String value) {
         List<Path> places = new ArrayList<>();
         for (String part : value.split(",", -1)) {
-            String name = part.strip();
+            String name = part.strip().replaceFirst("^\"(.*)\"$", "$1");
             // An abstract socket has no file.
             if (!name.isEmpty() && !name.startsWith("@")) {
                 places.add(data.resolve(name));

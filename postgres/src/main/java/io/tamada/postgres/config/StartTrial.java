@@ -1,5 +1,6 @@
 package io.tamada.postgres.config;
 
+import java.nio.file.Files;
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
 import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.program.CleanEnvironment;
@@ -62,6 +63,16 @@ public final class StartTrial {
                             "max_wal_senders", "0",
                             "wal_level", "minimal"));
 
+    /// Parameters that the trial overrides or does not act on, so that their values are checked
+    /// separately.
+    private static final List<String> CHECKED_OUTSIDE_THE_TRIAL =
+            List.of(
+                    "hba_file",
+                    "huge_pages",
+                    "log_directory",
+                    "logging_collector",
+                    "unix_socket_directories");
+
     private static final Pattern PLACE =
             Pattern.compile("CONTEXT:\\s+line (\\d+) of configuration file \"(.*)\"");
     private static final Pattern SAID = Pattern.compile("(LOG|FATAL):\\s+(.*)");
@@ -107,14 +118,105 @@ public final class StartTrial {
             PostgresSettings settings, Path above, ServerParameters parameters, PostgresPart wanted)
             throws IOException, InterruptedException {
         try (TrialDirectory directory = TrialDirectory.below(above, settings)) {
-            return new StartTrial(settings, directory)
-                    .ofLogins(parameters, wanted).stream()
-                            .filter(sentence -> sentence.startsWith("postgresql.pg_hba"))
-                            .toList();
+            return new StartTrial(settings, directory).ofHbaLines(parameters, wanted);
         }
     }
 
-    private List<String> ofSettings(ServerParameters parameters, PostgresPart wanted)
+    /// Why the next start would fail with the files as they are on disk now, a sentence for each
+    /// reason. Unlike [#mistakes], it reports only what prevents a start, and also covers settings
+    /// from ALTER SYSTEM and included files.
+    ///
+    /// @throws IOException if the trial gives no result.
+    static List<String> ofNextStart(
+            PostgresSettings settings,
+            Path above,
+            ServerParameters parameters,
+            PostgresPart wanted,
+            boolean isStandby)
+            throws IOException, InterruptedException {
+        try (TrialDirectory directory = TrialDirectory.below(above, settings)) {
+            StartTrial trial = new StartTrial(settings, directory);
+            String said =
+                    finished(
+                            trial.readSettings(
+                                    parameters,
+                                    wanted,
+                                    isStandby
+                                            ? LiveConfiguration.ofStandby(wanted)
+                                            : new TreeMap<>()));
+            if (hasFailed(said)) {
+                return List.of(trial.words(said));
+            }
+            SortedMap<String, String> effective = new TreeMap<>(parameters.all());
+            for (String name : CHECKED_OUTSIDE_THE_TRIAL) {
+                effective.put(name, trial.effectiveValue(name));
+            }
+            List<String> reasons = new ArrayList<>();
+            String memory = trial.whyTooLittleMemory(said, effective);
+            if (memory != null) {
+                reasons.add(memory);
+            }
+            reasons.addAll(
+                    ServerPlaces.unusableAtNextStart(
+                            settings.dataDirectory(), parameters.all(), effective));
+            reasons.addAll(trial.ofNextHba(effective, parameters, wanted));
+            return reasons;
+        }
+    }
+
+    private static String finished(@Nullable String said) throws IOException {
+        if (said == null) {
+            throw new IOException(
+                    "the trial start did not finish within " + PATIENCE.toSeconds() + " s");
+        }
+        return said;
+    }
+
+    /// The value that the files give to a parameter, after [#readSettings].
+    private String effectiveValue(String name) throws IOException, InterruptedException {
+        SortedMap<String, String> arguments =
+                new TreeMap<>(Map.of("config_file", place.resolve("postgresql.conf").toString()));
+        String said = finished(run(List.of("-C", name), arguments));
+        if (said.endsWith(FAILED)) {
+            throw new IOException(name + " could not be read: " + words(said));
+        }
+        // Warnings about the files may precede the value.
+        return said.lines().reduce("", (_, last) -> last);
+    }
+
+    /// Checks the pg_hba.conf that the next start would read: the configured lines if the agent
+    /// would write them, and otherwise the file on disk.
+    private List<String> ofNextHba(
+            SortedMap<String, String> effective, ServerParameters parameters, PostgresPart wanted)
+            throws IOException, InterruptedException {
+        Path file = Path.of(effective.getOrDefault("hba_file", ""));
+        boolean isOurs = file.equals(settings.configFiles().resolve("pg_hba.conf"));
+        if (isOurs && !wanted.hba().isEmpty()) {
+            List<String> wrong = ofHbaLines(parameters, wanted);
+            if (wrong.isEmpty() || !new AccessFiles(settings).hasOwnHba()) {
+                return wrong;
+            }
+        }
+        Path inData = settings.dataDirectory().resolve("pg_hba.conf");
+        Path read = isOurs && Files.notExists(file) && Files.exists(inData) ? inData : file;
+        directory.put("pg_ident.conf", "");
+        String label = "postgresql.pg_hba";
+        return wrongLines(finished(readLogins(read.toString(), effective)), "pg_hba").stream()
+                .filter(sentence -> sentence.startsWith(label))
+                .map(sentence -> shown(read.toString()) + sentence.substring(label.length()))
+                .toList();
+    }
+
+    private List<String> ofHbaLines(ServerParameters parameters, PostgresPart wanted)
+            throws IOException, InterruptedException {
+        return ofLogins(parameters, wanted).stream()
+                .filter(sentence -> sentence.startsWith("postgresql.pg_hba"))
+                .toList();
+    }
+
+    /// The first attempt; null when it took too long.
+    private @Nullable String readSettings(
+            ServerParameters parameters, PostgresPart wanted, SortedMap<String, String> recovery)
             throws IOException, InterruptedException {
         directory.put(
                 "postgresql.conf",
@@ -122,12 +224,24 @@ public final class StartTrial {
                         .mainText(
                                 parameters,
                                 wanted.customConf(),
-                                new ConfigurationFiles.Recovery(
-                                        null, null, LiveConfiguration.ofStandby(wanted))));
+                                new ConfigurationFiles.Recovery(null, null, recovery)));
         SortedMap<String, String> arguments = new TreeMap<>(parameters.controlled());
         arguments.putAll(QUIET);
         arguments.put("config_file", place.resolve("postgresql.conf").toString());
-        String said = begin(arguments, true);
+        return begin(arguments, true);
+    }
+
+    private @Nullable String whyTooLittleMemory(String said, SortedMap<String, String> all)
+            throws IOException, InterruptedException {
+        String hugePages = all.getOrDefault("huge_pages", "");
+        return MachineMemory.now()
+                .whyTooLittleFor(
+                        megabytes(said, all), "on".equals(ServerParameters.switchState(hugePages)));
+    }
+
+    private List<String> ofSettings(ServerParameters parameters, PostgresPart wanted)
+            throws IOException, InterruptedException {
+        String said = readSettings(parameters, wanted, LiveConfiguration.ofStandby(wanted));
         List<String> mistakes = new ArrayList<>();
         if (said == null) {
             return mistakes;
@@ -135,12 +249,7 @@ public final class StartTrial {
         if (hasFailed(said)) {
             mistakes.add("postgresql: no server would start with these settings: " + words(said));
         } else {
-            String hugePages = parameters.all().getOrDefault("huge_pages", "");
-            String memory =
-                    MachineMemory.now()
-                            .whyTooLittleFor(
-                                    megabytes(said, parameters.all()),
-                                    "on".equals(ServerParameters.switchState(hugePages)));
+            String memory = whyTooLittleMemory(said, parameters.all());
             if (memory != null) {
                 mistakes.add("postgresql.parameters: no server would start: " + memory);
             }
@@ -227,20 +336,28 @@ public final class StartTrial {
                             : String.join("\n", wanted.hba()) + "\n");
         }
         directory.put("pg_ident.conf", String.join("\n", wanted.ident()) + "\n");
+        String said =
+                readLogins(
+                        isOurs ? place.resolve("pg_hba.conf").toString() : file, parameters.all());
+        return said == null
+                ? List.of()
+                : wrongLines(said, isOurs ? "pg_hba" : "parameters.hba_file");
+    }
+
+    /// The second attempt; null when it took too long.
+    private @Nullable String readLogins(String hbaFile, SortedMap<String, String> parameters)
+            throws IOException, InterruptedException {
         SortedMap<String, String> arguments = new TreeMap<>(QUIET);
         arguments.putAll(SMALL);
-        arguments.put("hba_file", isOurs ? place.resolve("pg_hba.conf").toString() : file);
+        arguments.put("hba_file", hbaFile);
         arguments.put("ident_file", place.resolve("pg_ident.conf").toString());
         for (String name : new String[] {"oauth_validator_libraries", "db_user_namespace"}) {
-            String value = parameters.all().get(name);
+            String value = parameters.get(name);
             if (value != null) {
                 arguments.put(name, value);
             }
         }
-        String said = begin(arguments, false);
-        return said == null
-                ? List.of()
-                : wrongLines(said, isOurs ? "pg_hba" : "parameters.hba_file");
+        return begin(arguments, false);
     }
 
     private List<String> wrongLines(String said, String hba) {
@@ -281,13 +398,20 @@ public final class StartTrial {
     /// @param isOnlyAsked whether it is to end before it takes memory.
     private @Nullable String begin(SortedMap<String, String> arguments, boolean isOnlyAsked)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(directory.asOwner());
-        command.add(settings.program("postgres").toString());
         if (isOnlyAsked && version >= TELLS_MEMORY) {
-            command.addAll(List.of("-C", "shared_memory_size"));
-        } else if (isOnlyAsked) {
+            return run(List.of("-C", "shared_memory_size"), arguments);
+        }
+        if (isOnlyAsked) {
             arguments.put("shared_buffers", "128kB");
         }
+        return run(List.of(), arguments);
+    }
+
+    private @Nullable String run(List<String> options, SortedMap<String, String> arguments)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(directory.asOwner());
+        command.add(settings.program("postgres").toString());
+        command.addAll(options);
         command.addAll(List.of("-D", place.toString()));
         // The file may name the real one.
         arguments.put("data_directory", place.toString());

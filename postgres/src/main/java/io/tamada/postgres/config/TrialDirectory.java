@@ -96,11 +96,12 @@ final class TrialDirectory implements AutoCloseable {
             Files.createFile(place.resolve("postgresql.auto.conf"));
         }
         Path base = place.resolve(ConfigurationFiles.BASE);
-        Path original = place.resolve("postgresql.conf");
-        if (!Files.exists(base) && Files.exists(original)) {
-            Files.createSymbolicLink(base, original.toRealPath());
-        } else if (!Files.exists(base)) {
+        Path source = new BaseConfiguration(settings).source();
+        Files.deleteIfExists(base);
+        if (source == null) {
             Files.createFile(base);
+        } else {
+            Files.createSymbolicLink(base, source.toRealPath());
         }
     }
 

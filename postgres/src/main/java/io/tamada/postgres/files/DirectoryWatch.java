@@ -64,6 +64,7 @@ public final class DirectoryWatch {
     private long controlReadNanos;
     private volatile @Nullable Long unclearSinceNanos;
     private volatile BooleanSupplier answers = () -> false;
+    private volatile BooleanSupplier serverRuns = () -> false;
     private final Duration forgiven;
     private final Duration controlFileRest;
     private volatile @Nullable Integer serverMajor;
@@ -90,6 +91,23 @@ public final class DirectoryWatch {
     /// @param server whether the server answers: then no failed look says that its data are gone.
     public void trustWhile(BooleanSupplier server) {
         answers = server;
+    }
+
+    /// @param server whether a postmaster runs. The directory then stays usable when only the next
+    ///     start would fail; [#whyNoStart] reports that.
+    public void tolerateWhile(BooleanSupplier server) {
+        serverRuns = server;
+    }
+
+    /// Why the programs, or the owner or mode of the directory, prevent a start; null if they do
+    /// not.
+    public @Nullable String whyNoStart() throws IOException {
+        String binaries = missingBinaries();
+        if (binaries != null) {
+            return binaries;
+        }
+        String foreign = foreignOwner(settings.dataDirectory());
+        return foreign == null ? null : settings.dataDirectory() + " " + foreign;
     }
 
     public DataDirectory latest() {
@@ -211,7 +229,8 @@ public final class DirectoryWatch {
             return new DataDirectory.Interrupted(mark.operation());
         }
         Path directory = settings.dataDirectory();
-        String binaries = missingBinaries();
+        boolean isServing = latest instanceof DataDirectory.Ready && serverRuns.getAsBoolean();
+        String binaries = isServing ? null : missingBinaries();
         if (binaries != null) {
             return new DataDirectory.Unusable(binaries);
         }
@@ -221,7 +240,11 @@ public final class DirectoryWatch {
         if (!Files.isDirectory(directory)) {
             return unusable("is not a directory: choose another postgresql.data_dir");
         }
-        String foreign = foreignOwner(directory);
+        boolean isAccessible =
+                Files.isReadable(directory)
+                        && Files.isWritable(directory)
+                        && Files.isExecutable(directory);
+        String foreign = isServing && isAccessible ? null : foreignOwner(directory);
         if (foreign != null) {
             return unusable(foreign);
         }

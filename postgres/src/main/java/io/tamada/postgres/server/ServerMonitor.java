@@ -106,6 +106,7 @@ public final class ServerMonitor {
         this.memberState = memberState;
         this.notAnsweringSince = time.now();
         board.onDemand(this::poke);
+        directory.tolerateWhile(() -> postmaster != null);
     }
 
     public void start() {

@@ -1,5 +1,6 @@
 package io.tamada.postgres.slot;
 
+import java.util.List;
 import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.port.PostgresControl.Begun;
@@ -189,6 +190,9 @@ public final class SlotCopies {
             if (states.isEmpty() || status == null || !status.inRecovery()) {
                 return Outcome.CANCELLED;
             }
+            if (!wouldStartAgain()) {
+                return Outcome.CANCELLED;
+            }
             operation.progress("stopping for copies of logical slots");
             stopMode.set(StopMode.FAST);
             Outcome stopped =
@@ -215,6 +219,21 @@ public final class SlotCopies {
             findBroken(states.keySet());
         }
         return started;
+    }
+
+    private boolean wouldStartAgain() throws InterruptedException {
+        try {
+            List<String> reasons = instance.configuration().restartCheck().whyNoStart();
+            if (!reasons.isEmpty()) {
+                tell(
+                        "the standby must restart for it, and would not start again: "
+                                + String.join("; ", reasons));
+            }
+            return reasons.isEmpty();
+        } catch (IOException unknown) {
+            LOG.warn("The start check gave no result: {}", unknown.getMessage());
+            return true;
+        }
     }
 
     private void findBroken(java.util.Set<String> copied) {

@@ -1,5 +1,6 @@
 package io.tamada.postgres.config;
 
+import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
@@ -255,6 +256,23 @@ class ConfigurationFilesTest {
         synchronous(dynamic, new SynchronousFile("", ClientGate.OPEN));
         assertThat(Files.readString(data.resolve("pg_hba.conf")))
                 .endsWith("host all all all md5\n");
+    }
+
+    @Test
+    void aGeneratedFileIsNeverTakenForTheOriginal() throws Exception {
+        Recovery none = new Recovery(null, null, new TreeMap<>());
+        Path main = data.resolve("postgresql.conf");
+        Path base = data.resolve("postgresql.base.conf");
+        Files.writeString(main, "# Written by another agent\ninclude 'postgresql.base.conf'\n");
+        write(PostgresPart.DEFAULTS, none);
+        assertThat(base).as("without a saved copy").isEmptyFile();
+
+        Files.createDirectories(settings.stateDirectory());
+        Files.writeString(base, "work_mem = 5MB\n");
+        write(PostgresPart.DEFAULTS, none);
+        Files.copy(main, base, StandardCopyOption.REPLACE_EXISTING);
+        write(PostgresPart.DEFAULTS, none);
+        assertThat(base).as("after it included itself").hasContent("work_mem = 5MB");
     }
 
     private boolean synchronous(PostgresPart dynamic, SynchronousFile file) throws Exception {

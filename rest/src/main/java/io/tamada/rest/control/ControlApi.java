@@ -49,6 +49,7 @@ public final class ControlApi {
             PeerProbe peers,
             OrderBoard orders,
             ConfigCheck check,
+            StartCheck startCheck,
             TimeSource time,
             Runnable wake,
             Runnable reload,
@@ -89,6 +90,7 @@ public final class ControlApi {
     private final LeaderRequests leaders;
     private final ConfigRequests configs;
     private final ServerRequests servers;
+    private final LeaderStartWarning leaderWarning;
 
     public ControlApi(Ports ports) {
         this.ports = ports;
@@ -107,7 +109,11 @@ public final class ControlApi {
                         waits,
                         ports.wake(),
                         ports.restarts(),
-                        ports.poolers());
+                        ports.poolers(),
+                        ports.startCheck());
+        this.leaderWarning =
+                new LeaderStartWarning(
+                        ports.snapshots(), ports.startCheck(), ports.page().members());
     }
 
     private static Collection<String> memberUrls(SnapshotBoard snapshots) {
@@ -159,7 +165,7 @@ public final class ControlApi {
 
     private Reply run(Request request, Caller caller) {
         if (!request.path().startsWith(PAGE)
-                && !Set.of("/config", "/pooler").contains(request.path())) {
+                && !Set.of("/config", "/pooler", StartCheck.PATH).contains(request.path())) {
             ports.onCommand().accept(request.author());
         }
         return switch (request.method() + " " + request.path()) {
@@ -167,7 +173,9 @@ public final class ControlApi {
             case "POST /ui/inspect" -> Reply.json(200, ports.page().inspection().get());
             case "POST /ui/forward" -> withBody(request, b -> ports.page().forward(request, b));
             case "POST /pooler" -> withBody(request, this::poolerStep);
-            case "POST /switchover" -> changeLeader(request, LeaderRequests.Action.SWITCHOVER);
+            case "POST /switchover" ->
+                    leaderWarning.around(
+                            request, () -> changeLeader(request, LeaderRequests.Action.SWITCHOVER));
             case "POST /failover" -> changeLeader(request, LeaderRequests.Action.FAILOVER);
             case "DELETE /switchover" -> leaders.delete();
             case "PATCH /config" ->
@@ -175,6 +183,8 @@ public final class ControlApi {
             case "PUT /config" ->
                     withSettings(request, b -> configs.put(b, caller, request.author()));
             case "POST /restart" -> withOptionalObject(request, singleValues(servers::restart));
+            case "POST /start-check" ->
+                    Reply.json(200, ports.startCheck().run(StartCheck.TIMEOUT).json());
             case "DELETE /restart" -> servers.forget();
             case "POST /reinitialize" ->
                     withOptionalObject(

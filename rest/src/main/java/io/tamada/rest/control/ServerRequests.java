@@ -32,6 +32,9 @@ final class ServerRequests {
     /// A restart that has not ended then is reported as failed, though it may still end well.
     private static final Duration RESTART_WITHIN = Duration.ofMinutes(10);
 
+    private static final Duration START_CHECK_TIMEOUT = Duration.ofSeconds(60);
+    private static final String SKIP_START_CHECK = "skip_start_check";
+
     private static final String NO_TIMEOUT = "Timeout should be a positive number of seconds";
 
     static final Set<String> REINITIALIZE_FIELDS = Set.of("force", "from-leader", "from_leader");
@@ -43,6 +46,7 @@ final class ServerRequests {
     private final Runnable wake;
     private final RestartSchedule planned;
     private final PoolerApi poolers;
+    private final StartCheck startCheck;
 
     ServerRequests(
             SnapshotBoard snapshots,
@@ -51,7 +55,9 @@ final class ServerRequests {
             Waiting waits,
             Runnable wake,
             RestartSchedule planned,
-            PoolerApi poolers) {
+            PoolerApi poolers,
+            StartCheck startCheck) {
+        this.startCheck = startCheck;
         this.poolers = poolers;
         this.planned = planned;
         this.snapshots = snapshots;
@@ -87,6 +93,11 @@ final class ServerRequests {
         if (!isMet(filter(body), now)) {
             return Reply.sentence(503, "restart conditions are not satisfied");
         }
+        String refusal = whyNotStopped(body, now);
+        if (refusal != null) {
+            LOG.warn("{}", refusal);
+            return Reply.sentence(503, refusal);
+        }
         Ticket ticket = orders.place(new Order.Restart(filter(body).patience()), time.now());
         if (ticket == null) {
             return Reply.sentence(503, underWay());
@@ -103,6 +114,26 @@ final class ServerRequests {
         return now.self() == null
                 ? reply
                 : reply.followedBy(poolers.story(now.self(), ticket.at().until(time.now())));
+    }
+
+    /// Runs the trial start. A server that is down has nothing to lose, and a check without a
+    /// result does not prevent the restart.
+    ///
+    /// @return null if the server may be stopped.
+    private @Nullable String whyNotStopped(ObjectNode request, Snapshot now) {
+        if (now.postgres().isDown() || Body.truth(request, SKIP_START_CHECK)) {
+            return null;
+        }
+        StartCheck.Result result = startCheck.run(START_CHECK_TIMEOUT);
+        if (result.error() != null) {
+            LOG.warn("The start check before the restart gave no result: {}", result.error());
+        }
+        return result.fails()
+                ? "The restart was refused because PostgreSQL would not start again: "
+                        + result.summary()
+                        + "\nThe server is still running. Fix the problem and repeat the restart, or use"
+                        + " tamada restart --skip-start-check to restart anyway."
+                : null;
     }
 
     private Reply plan(String when, ObjectNode body, Snapshot now) {
@@ -137,9 +168,14 @@ final class ServerRequests {
             why = "the server was restarted since it was scheduled";
         } else if (!isMet(filter(entry.conditions()), now)) {
             why = "restart conditions are not satisfied";
-        } else if (orders.place(
-                        new Order.Restart(filter(entry.conditions()).patience()), time.now())
-                == null) {
+        } else {
+            why = whyNotStopped(entry.conditions(), now);
+        }
+        if (why == null
+                && orders.place(
+                                new Order.Restart(filter(entry.conditions()).patience()),
+                                time.now())
+                        == null) {
             why = underWay();
         }
         if (why == null) {
@@ -199,7 +235,7 @@ final class ServerRequests {
                         return NO_TIMEOUT;
                     }
                 }
-                case "restart_pending" -> {
+                case "restart_pending", SKIP_START_CHECK -> {
                     if (Body.truth(field.getValue()) == null) {
                         return Body.noTruth(field.getKey(), field.getValue());
                     }

@@ -87,6 +87,7 @@ final class CommandController {
                 "/restart",
                 "/reload",
                 "/reinitialize",
+                "/start-check",
                 "/pooler",
                 "/ui/login",
                 "/ui/forward",

@@ -86,7 +86,8 @@ public record Route(@Nullable Read read, List<String> commands) {
             case "/failsafe" -> document(Kind.FAILSAFE, "POST");
             case "/switchover", "/restart" -> new Route(null, List.of("POST", "DELETE"));
             case "/greeting" -> new Route(new Greeting(), List.of());
-            case "/failover", "/reload", "/reinitialize" -> new Route(null, List.of("POST"));
+            case "/failover", "/reload", "/reinitialize", "/start-check" ->
+                    new Route(null, List.of("POST"));
             default -> null;
         };
     }

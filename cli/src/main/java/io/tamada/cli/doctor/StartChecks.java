@@ -1,0 +1,48 @@
+package io.tamada.cli.doctor;
+
+import io.tamada.cli.common.MemberApi;
+import io.tamada.core.member.Member;
+import io.tamada.rest.control.StartCheck;
+import java.util.List;
+import java.util.Map;
+
+/// Asks each member whether its server would start again.
+record StartChecks(Diagnosis diagnosis) {
+
+    /// @param said earlier answers; members that are unreachable or run Patroni are skipped.
+    void run(MemberApi api, List<Member> members, Map<String, MemberChecks.Said> said) {
+        for (Member member : members) {
+            MemberChecks.Said earlier = said.get(member.name().value());
+            if (earlier != null && earlier.why() != null) {
+                report(member.name().value(), api.send(member, "POST", StartCheck.PATH, "{}"));
+            }
+        }
+    }
+
+    void report(String member, MemberApi.Answer answer) {
+        if (answer.status() == 404) {
+            // An older release has no start check.
+            return;
+        }
+        String about = member + ", next start";
+        StartCheck.Result result = StartCheck.Result.parse(answer.text());
+        if (result == null || result.error() != null) {
+            diagnosis.warn(
+                    about,
+                    "not checked: " + (result == null ? answer.text().strip() : result.error()),
+                    answer.status() == 401 || answer.status() == 403
+                            ? "run doctor on a member, or with the credentials of the REST API"
+                            : "");
+        } else if (result.fails()) {
+            result.problems()
+                    .forEach(
+                            problem ->
+                                    diagnosis.fail(
+                                            about,
+                                            "PostgreSQL would not start: " + problem,
+                                            "fix this before the server stops"));
+        } else {
+            diagnosis.ok(about, "the trial start found no problem");
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.tamada.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.cli.common.MemberApi.Answer;
+import org.junit.jupiter.api.Test;
+
+class StartChecksTest {
+
+    @Test
+    void eachAnswerGetsItsGrade() {
+        Diagnosis diagnosis = new Diagnosis();
+        StartChecks checks = new StartChecks(diagnosis);
+        checks.report("a", new Answer(200, "{\"problems\":[]}"));
+        checks.report("b", new Answer(200, "{\"problems\":[\"bad key\"]}"));
+        checks.report("c", new Answer(200, "{\"problems\":[],\"error\":\"disk full\"}"));
+        checks.report("d", new Answer(401, "no auth header received"));
+        checks.report("older", new Answer(404, "{\"error\":\"there is nothing\"}"));
+        assertThat(diagnosis.text().lines())
+                .containsExactly(
+                        "OK    a, next start: the trial start found no problem",
+                        "FAIL  b, next start: PostgreSQL would not start: bad key; fix this before the server stops",
+                        "WARN  c, next start: not checked: disk full",
+                        "WARN  d, next start: not checked: no auth header received; run doctor on a member, or with the credentials of the REST API");
+    }
+}
