@@ -23,7 +23,9 @@ import io.tamada.cli.node.RestartAgentCommand;
 import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.query.QueryCommand;
 import io.tamada.cli.report.ReportCommand;
+import io.tamada.cli.setup.CaCertificateCommand;
 import io.tamada.cli.setup.GenerateConfigCommand;
+import io.tamada.cli.setup.JoinCommand;
 import io.tamada.cli.setup.SetupCommand;
 import io.tamada.cli.view.EventsCommand;
 import io.tamada.cli.view.HistoryCommand;
@@ -34,6 +36,7 @@ import io.tamada.cli.view.TopologyCommand;
 import io.tamada.cli.view.WatchCommand;
 import io.tamada.cli.view.WhyCommand;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.HelpCommand;
@@ -51,6 +54,8 @@ public final class CommandLines {
         return List.of(
                 DemoCommand.class,
                 SetupCommand.class,
+                JoinCommand.class,
+                CaCertificateCommand.class,
                 AgentCommand.class,
                 NodeCommand.class,
                 LeaveCommand.class,
@@ -109,6 +114,11 @@ public final class CommandLines {
         commands().forEach(line::addSubcommand);
         line.getSubcommands().values().forEach(CommandLines::explain);
         line.setCaseInsensitiveEnumValuesAllowed(true);
+        // A password, a reason or a path may start with @; it does not name a file of arguments.
+        line.setExpandAtFiles(false);
+        // An option that is appended to a join line overrides the same option in that line.
+        Objects.requireNonNull(line.getSubcommands().get("setup"))
+                .setOverwrittenOptionsAllowed(true);
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);

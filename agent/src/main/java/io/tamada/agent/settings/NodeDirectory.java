@@ -20,6 +20,11 @@ public record NodeDirectory(Path path) {
         return path.resolve("tls");
     }
 
+    /// The CA certificate of the cluster.
+    public Path authority() {
+        return tls().resolve("authority.pem");
+    }
+
     /// The section `etcd3` as it is now, for files that have none.
     public Path etcdSection() {
         return path.resolve("etcd3.yml");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.guard.GuardProgram;
 import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.cli.common.MemberApi;
+import io.tamada.cli.common.ShellWord;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.StoreOptions.Failure;
 import io.tamada.cli.common.Systemctl;
@@ -16,17 +17,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Starts a node that has just been set up, and tells what it does until it leads or streams.
 record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
 
-    /// Without any news. A copy of a large database has some all the time.
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    /// The copy of a large database reports progress all the time, so it can take longer.
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(90);
 
     private static final double LOOK_AGAIN_SECONDS = 0.25;
 
@@ -36,9 +36,10 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
         StoreOptions file = StoreOptions.of(service.file(), null);
         Member self = MemberApi.of(file.requireAgent());
         MemberApi api = null;
-        Set<String> told = new HashSet<>();
+        StartSteps steps = new StartSteps(self.name().value(), out);
         long news = began;
-        while (System.nanoTime() - news < PATIENCE.toNanos() && Watch.slept(LOOK_AGAIN_SECONDS)) {
+        while (System.nanoTime() - news < PROGRESS_TIMEOUT.toNanos()
+                && Watch.slept(LOOK_AGAIN_SECONDS)) {
             if (api == null) {
                 api = Files.exists(plan.certificate()) ? new MemberApi(file.settings()) : null;
                 continue;
@@ -52,23 +53,14 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
                                         Duration.ofNanos(System.nanoTime() - began).toSeconds()));
                 return;
             }
-            String step = step(api.get(self, "/cluster").json());
-            if (!step.isEmpty() && told.add(step)) {
-                out.accept("  " + step);
+            JsonNode cluster = api.get(self, "/cluster").json();
+            if (steps.observe(cluster, Duration.ofNanos(System.nanoTime() - began))) {
                 news = System.nanoTime();
             }
         }
         throw new Failure(
-                1, "the node is not ready yet, and goes on trying; its log says why: " + log);
-    }
-
-    private static String step(@Nullable JsonNode cluster) {
-        if (cluster == null) {
-            return "";
-        }
-        JsonNode rule = cluster.path(cluster.has("tamada") ? "tamada" : "membership").path("rule");
-        String because = rule.path("because").asText();
-        return rule.path("sentence").asText() + (because.isEmpty() ? "" : ": " + because);
+                1,
+                "the node is not ready yet and keeps trying; see its log for the reason: " + log);
     }
 
     /// @return where the log is.
@@ -93,6 +85,8 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
         };
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.remove(SetupOptions.SECRET_VARIABLE);
+        // These values are in the file now. As variables, they would override later edits of it.
+        environment.keySet().removeIf(name -> name.startsWith("PATRONI_"));
         Tool init =
                 Tool.start(
                         ShortCommand.as(NodeFile.ownerOf(plan.data()), line),
@@ -100,8 +94,12 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
                         node,
                         node.resolve("start.log"));
         out.accept(
-                "Started in the background; `kill %d` stops it. Nothing starts it at boot but:%n  %s"
-                        .formatted(init.pid(), String.join(" ", line)));
-        return node + "/*.log";
+                "Started in the background; `kill %d` stops it. To start it again, also after a reboot, run:%n  %s"
+                        .formatted(
+                                init.pid(),
+                                Stream.of(line)
+                                        .map(ShellWord::of)
+                                        .collect(Collectors.joining(" "))));
+        return ShellWord.of(node) + "/*.log";
     }
 }

@@ -1,48 +1,33 @@
 package io.tamada.cli.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.etcd.EtcdProgram;
-import io.tamada.agent.etcd.NodeCertificates;
 import io.tamada.agent.pooler.PgBouncerRelease;
 import io.tamada.agent.run.Programs;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.ExitCodes;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.cli.doctor.ServedCertificate;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
-import io.tamada.core.net.HostPort;
 import io.tamada.postgres.RunningServer;
-import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.os.UnixUser;
 import io.tamada.postgres.program.ShortCommand;
-import io.tamada.rest.control.Body;
-import io.tamada.rest.peer.PeerTls;
-import io.tamada.rest.peer.WebQuestions;
-import io.tamada.tls.PemFiles;
-import io.tamada.tls.TlsFileException;
+import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.rest.PoolerApi;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What has to hold before `tamada setup` changes anything.
 final class MachineCheck {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int OLDEST_MAJOR = 13;
+    private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ([0-9]{1,3})");
 
     private MachineCheck() {}
 
@@ -54,7 +39,12 @@ final class MachineCheck {
                     "no PostgreSQL server",
                     "the directory of postgres and initdb; Debian: apt install postgresql, Red Hat: dnf install postgresql-server");
         }
-        return programs.toAbsolutePath();
+        Path directory = PathCheck.checked("--bin-dir", programs);
+        int major = major(directory);
+        if (major != 0 && major < OLDEST_MAJOR) {
+            throw Questions.wrong("--bin-dir", "PostgreSQL " + major, OLDEST_MAJOR + " or later");
+        }
+        return directory;
     }
 
     static void tools(NodePlan plan) throws Failure, InterruptedException {
@@ -95,7 +85,7 @@ final class MachineCheck {
             throw Questions.wrong(
                     "--port", found + " that is a standby", "a free port; begin on its primary");
         }
-        if (facts.used() && !(plan.isFirst() && plan.takenOver())) {
+        if (facts.used() && !plan.takesOver()) {
             throw Questions.wrong(
                     "--port",
                     found + " that has data",
@@ -119,13 +109,22 @@ final class MachineCheck {
 
     /// An agent that finds no etcd, or another cluster there, would stop a server that it takes
     /// over.
-    static void externalEtcd(NodePlan plan, StoreSettings settings) throws Failure {
+    ///
+    /// @param hasMembers whether the node named by `--join` has listed members.
+    static void externalEtcd(NodePlan plan, StoreSettings settings, boolean hasMembers)
+            throws Failure {
         ClusterView view = StoreOptions.read(settings, plan.cluster()).view();
         if (plan.isFirst() && !(view.initialization() instanceof Initialization.Absent)) {
             throw Questions.wrong(
                     "--cluster",
                     plan.cluster() + ", which that etcd has already",
                     "a new name, or --join");
+        }
+        if (hasMembers && view.members().isEmpty()) {
+            throw Questions.wrong(
+                    "--etcd",
+                    "an etcd in which the cluster %s has no members".formatted(plan.cluster()),
+                    "the etcd and the namespace that the other nodes use");
         }
     }
 
@@ -146,96 +145,36 @@ final class MachineCheck {
                 "an empty directory; a server is taken over while it runs on --port");
     }
 
-    /// @param hasServer whether PostgreSQL's port is known to be taken.
-    static void ports(NodePlan plan, boolean hasServer) throws Failure {
-        if (!hasServer) {
-            free("--port", plan, plan.options().port);
+    /// A node without PgBouncer can still be a standby, so on a joining node that is a warning.
+    static void pooler(NodePlan plan, Obstacles obstacles) throws Failure {
+        if (!plan.pooling()) {
+            return;
         }
-        free("--api-port", plan, plan.options().apiPort);
-        if (plan.etcd().isEmpty()) {
-            free("--etcd-port", plan, plan.options().etcdPort);
-            free("--etcd-port", plan, plan.options().etcdPort + 1);
-        }
-    }
-
-    private static void free(String option, NodePlan plan, int port) throws Failure {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(
-                    plan.listen().equals("*")
-                            ? new InetSocketAddress(port)
-                            : new InetSocketAddress(plan.listen(), port));
-        } catch (IOException taken) {
-            throw Questions.wrong(
-                    option, "%d (%s)".formatted(port, taken.getMessage()), "a free port");
-        }
-    }
-
-    /// Asks the other nodes. A certificate that the secret's authority has signed proves address,
-    /// secret and the cluster's name at once.
-    ///
-    /// @return the hosts of all members. The one that was named may have no vote in etcd yet, and
-    ///     cannot let a node in then.
-    static List<String> others(NodePlan plan) throws Failure, IOException, InterruptedException {
-        Path work = Files.createTempDirectory("tamada-setup");
+        Path directory =
+                PostgresSettings.beside(plan.data())
+                        .resolve("pooler")
+                        .resolve(PoolerApi.Access.READ_WRITE.word());
+        PathCheck.socket("PgBouncer", directory, plan.options().poolerPort);
         try {
-            var certificates =
-                    new NodeCertificates(
-                            work,
-                            new ClusterSecret(
-                                    plan.secret().reveal(),
-                                    plan.cluster(),
-                                    ClusterSecret.Signatures.P256),
-                            InstantSource.system());
-            boolean _ = certificates.renew(List.of());
-            var authority =
-                    PemFiles.certificates(certificates.authority())
-                            .iterator()
-                            .next()
-                            .getPublicKey();
-            List<String> silent = new ArrayList<>();
-            for (String host : plan.others()) {
-                HostPort api = new HostPort(host, plan.options().apiPort);
-                try {
-                    ServedCertificate.chain(api, false).getFirst().verify(authority);
-                    return members(plan, api, certificates);
-                } catch (IOException failure) {
-                    silent.add("%s (%s)".formatted(api, failure.getMessage()));
-                }
-            }
-            throw Questions.wrong(
-                    "--join",
-                    "no node at " + String.join(", ", silent),
-                    "one that runs, and that no firewall hides");
-        } catch (GeneralSecurityException | TlsFileException stranger) {
-            throw Questions.wrong(
-                    "--join",
-                    "a node with another secret, or of another cluster than " + plan.cluster(),
-                    "the line that `tamada setup` has printed there");
-        } finally {
-            DurableFiles.deleteTree(work);
+            var _ = PgBouncerRelease.find(null);
+        } catch (IOException missing) {
+            obstacles.warn(
+                    "the cluster uses connection pooling, but this node's poolers cannot start: "
+                            + missing.getMessage());
         }
     }
 
-    private static List<String> members(NodePlan plan, HostPort api, NodeCertificates certificates)
-            throws Failure {
-        var tls = new PeerTls(certificates.authority(), certificates.identity(), null, null);
-        var answer =
-                new WebQuestions(tls)
-                        .get(List.of("https://" + api + "/cluster"), PATIENCE)
-                        .getFirst();
-        JsonNode cluster =
-                answer instanceof WebQuestions.Outcome.Said(_, String body)
-                        ? Body.parse(body)
-                        : null;
-        Set<String> hosts = new LinkedHashSet<>(plan.others());
-        for (JsonNode member :
-                Objects.requireNonNullElseGet(cluster, Body::empty).path("members")) {
-            if (member.path("name").asText().equals(plan.name())) {
-                throw Questions.wrong(
-                        "--name", plan.name() + ", which a member has", "another name");
-            }
-            hosts.add(member.path("host").asText(api.host()));
+    /// Returns the major version of the server in this directory, or zero if it names none.
+    static int major(Path programs) throws Failure {
+        try {
+            String postgres = programs.resolve("postgres").toString();
+            Matcher version = VERSION.matcher(ShortCommand.run(List.of(postgres, "--version"), ""));
+            return version.find() ? Integer.parseInt(version.group(1)) : 0;
+        } catch (IOException broken) {
+            throw Questions.wrong(
+                    "--bin-dir",
+                    "a server that cannot be run (" + broken.getMessage() + ")",
+                    "a working installation of PostgreSQL");
         }
-        return List.copyOf(hosts);
     }
 }

@@ -1,47 +1,95 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.agent.settings.YamlDocument;
 import io.tamada.cli.common.DistributionServers;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.ShellWord;
 import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.core.net.HostPort;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes this machine a node: looks first, then writes the file and clears the way.
-record NewNode(NodeService service, Consumer<String> out, Consumer<String> warnings) {
+/// Makes this machine a node. All checks come first; only then does it write files and stop a
+/// server that is in the way.
+record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
 
-    NodePlan prepare(Questions questions) throws Failure, IOException, InterruptedException {
+    private static final int PASSWORD_ATTEMPTS = 3;
+
+    /// @param servers the PostgreSQL servers of the other members.
+    record Prepared(NodeDraft draft, List<HostPort> servers) {}
+
+    /// A server that was running on the port before.
+    private record Existing(LocalServer server, RunningServer.Facts facts) {}
+
+    Prepared prepare(Questions questions) throws Failure, IOException, InterruptedException {
         Path programs = MachineCheck.programs(questions.options().programs);
         LocalServer server = LocalServer.on(questions.options().port, programs);
-        RunningServer.Facts facts = server == null ? null : server.facts();
+        Existing existing = server == null ? null : new Existing(server, server.facts());
         NodePlan plan =
                 questions.plan(
-                        server == null ? null : server.data(), facts != null && facts.used());
-        boolean takesOver = plan.isFirst() && plan.takenOver();
+                        server == null ? null : server.data(),
+                        existing != null && existing.facts().used());
         MachineCheck.tools(plan);
-        if (server != null && facts != null) {
-            MachineCheck.server(plan, server, facts);
+        if (existing != null) {
+            MachineCheck.server(plan, existing.server(), existing.facts());
         }
-        if (!takesOver) {
+        UnixUser owner = checkPaths(plan, programs);
+        new NetworkCheck(plan, obstacles).address();
+
+        try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
+            RunningCluster cluster = plan.isFirst() ? null : RunningCluster.find(plan, ca);
+            if (cluster != null) {
+                plan = cluster.adopt(plan, service, obstacles);
+                new NetworkCheck(plan, obstacles).addressAmong(cluster.hosts());
+            }
+            NetworkCheck network = new NetworkCheck(plan, obstacles);
+            network.distinctPorts();
+            network.usablePorts(existing != null, owner);
+            MachineCheck.pooler(plan, obstacles);
+
+            Path sockets = sockets(plan, owner);
+            Drafting drafting =
+                    one ->
+                            NodeDraft.of(
+                                    one,
+                                    config(one, programs, sockets, existing),
+                                    questions.environment(),
+                                    ca.directory());
+            NodeDraft draft = drafting.draft(plan);
+            if (!plan.etcd().isEmpty()) {
+                MachineCheck.externalEtcd(
+                        plan, draft.store(), cluster != null && !cluster.hosts().isEmpty());
+            }
+            if (cluster != null) {
+                var trial = new LoginTrial(cluster, ca, MachineCheck.major(programs), obstacles);
+                draft = withAcceptedPasswords(draft, drafting, trial, questions);
+            }
+            install(draft, ca.pem(), owner, existing);
+            return new Prepared(draft, cluster == null ? List.of() : cluster.servers());
+        }
+    }
+
+    private interface Drafting {
+        NodeDraft draft(NodePlan plan) throws Failure, IOException;
+    }
+
+    /// @return the user that the agent will run as; null if that is the caller.
+    private @Nullable UnixUser checkPaths(NodePlan plan, Path programs)
+            throws Failure, IOException {
+        if (!plan.takesOver()) {
             MachineCheck.emptyDirectory(plan.data());
         }
-        MachineCheck.ports(plan, server != null);
-        if (!plan.isFirst()) {
-            plan = plan.withOthers(MachineCheck.others(plan));
-        }
-
+        PathCheck.output(service.file(), plan.data(), plan.takesOver(), obstacles);
+        PathCheck.writable("--data-dir", plan.data());
+        PathCheck.writable("--data-dir", NodeDirectory.of(plan.data()).path());
         UnixUser owner = NodeFile.ownerOf(plan.data());
         if (owner == null && NodeFile.isRoot()) {
             throw Questions.wrong(
@@ -50,82 +98,106 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
                     "a directory of the user that PostgreSQL is to run as");
         }
         MachineCheck.reachableFor(owner);
-        Path node = NodeDirectory.of(plan.data()).path();
-        directory(node, owner);
-        directory(plan.data(), owner);
-        AgentSettings settings =
-                write(
-                        takesOver && facts != null
-                                ? NodeConfig.takingOver(plan, facts, sockets(plan))
-                                : NodeConfig.of(plan, programs, sockets(plan)),
-                        plan,
-                        owner);
-        if (server != null && facts != null) {
-            server.takeFromSystem(NodeConfig.directory(facts), out);
-            if (takesOver) {
-                server.createRole(plan.superuser(), "SUPERUSER", plan.superuserPassword());
-                server.createRole(NodePlan.REPLICATOR, "REPLICATION", plan.replicationPassword());
-                out.accept(
-                        "The server on %s is taken over; it has the new roles %s and %s."
-                                .formatted(server.data(), plan.superuser(), NodePlan.REPLICATOR));
-            } else {
-                server.stop();
-                out.accept(
-                        "The empty server on %s had the port, and is stopped. Its files stay."
-                                .formatted(server.data()));
-            }
-        }
-        for (Path start :
-                DistributionServers.inTheWay(DistributionServers.USUAL, settings.postgresql())) {
-            warnings.accept(
-                    "the unit postgresql will start a second server on this port at boot; cure: echo manual >"
-                            + start);
-        }
-        Path begin = new NodeDirectory(node).begin();
-        Files.deleteIfExists(begin);
-        if (plan.isFirst() && plan.etcd().isEmpty()) {
-            Files.createFile(begin);
-        }
-        service.installUnit(out);
-        service.runAs(owner);
-        return plan;
+        PathCheck.reachable("--data-dir", plan.data(), owner, obstacles);
+        PathCheck.reachable("--bin-dir", programs.resolve("postgres"), owner, obstacles);
+        PathCheck.reachable("--output", service.file(), owner, obstacles);
+        return owner;
     }
 
-    private AgentSettings write(Map<String, Object> config, NodePlan plan, @Nullable UnixUser owner)
-            throws Failure, IOException {
+    private Map<String, Object> config(
+            NodePlan plan, Path programs, Path sockets, @Nullable Existing existing) {
+        Map<String, Object> config =
+                plan.takesOver() && existing != null
+                        ? NodeConfig.takingOver(plan, existing.facts(), sockets)
+                        : NodeConfig.of(plan, programs, sockets);
         if (service.unit() == null) {
             config.put("log", Map.of("dir", NodeDirectory.of(plan.data()).path().toString()));
         }
-        String text =
-                GeneratedConfig.text(
-                        GeneratedConfig.overlaid(
-                                config, YamlDocument.ofEnvironment(System.getenv())),
-                        List.of());
-        Path trial = service.file().resolveSibling(service.file().getFileName() + ".new");
-        NodeFile.write(trial, text, owner);
-        try {
-            StoreOptions written = StoreOptions.of(trial, null);
-            AgentSettings settings = written.requireAgent();
-            if (!plan.etcd().isEmpty()) {
-                MachineCheck.externalEtcd(plan, written.settings());
+        return config;
+    }
+
+    /// Tests the logins, and prompts for the passwords that the cluster rejects.
+    private static NodeDraft withAcceptedPasswords(
+            NodeDraft first, Drafting drafting, LoginTrial trial, Questions questions)
+            throws Failure, IOException {
+        NodeDraft draft = first;
+        for (int attempt = 0; ; attempt++) {
+            List<Account> rejected = trial.rejected(draft.settings());
+            if (rejected.isEmpty()) {
+                return draft;
             }
-            Files.move(trial, service.file(), StandardCopyOption.REPLACE_EXISTING);
-            out.accept("Wrote " + service.file() + ".");
-            return settings;
-        } finally {
-            Files.deleteIfExists(trial);
+            if (questions.dialogue() == null || attempt == PASSWORD_ATTEMPTS) {
+                throw LoginTrial.refusal(rejected, draft.settings());
+            }
+            NodePlan plan = draft.plan();
+            for (Account account : rejected) {
+                plan = questions.askAgain(plan, account, account.user(draft.settings()));
+            }
+            draft = drafting.draft(plan);
+        }
+    }
+
+    private void install(
+            NodeDraft draft, String ca, @Nullable UnixUser owner, @Nullable Existing existing)
+            throws Failure, IOException {
+        NodePlan plan = draft.plan();
+        NodeDirectory node = NodeDirectory.of(plan.data());
+        directory(node.path(), owner);
+        directory(node.tls(), owner);
+        directory(plan.data(), owner);
+        // The agent keeps this file, so the node and the public copy have the same bytes.
+        CaCertificate.publish(node.authority(), ca);
+        giveTo(owner, node.authority());
+        NodeFile.write(service.file(), draft.text(), owner);
+        out.accept("Wrote " + service.file() + ".");
+        CaCertificate.publish(CaCertificate.publicCopy(service.file()), ca);
+        if (existing != null) {
+            replace(existing, plan);
+        }
+        for (Path start :
+                DistributionServers.inTheWay(
+                        DistributionServers.USUAL, draft.settings().postgresql())) {
+            obstacles.warn(
+                    "the unit postgresql will start a second server on this port at boot; to prevent that, run: echo manual >"
+                            + ShellWord.of(start));
+        }
+        Files.deleteIfExists(node.begin());
+        if (plan.isFirst() && plan.etcd().isEmpty()) {
+            Files.createFile(node.begin());
+        }
+        service.installUnit(out);
+        service.runAs(owner);
+    }
+
+    private void replace(Existing existing, NodePlan plan) throws IOException {
+        LocalServer server = existing.server();
+        server.takeFromSystem(NodeConfig.directory(existing.facts()), out);
+        if (plan.takesOver()) {
+            server.createRole(plan.superuser(), "SUPERUSER", plan.password(Account.SUPERUSER));
+            server.createRole(
+                    NodePlan.REPLICATOR, "REPLICATION", plan.password(Account.REPLICATION));
+            out.accept(
+                    "The server on %s is taken over; it has the new roles %s and %s."
+                            .formatted(server.data(), plan.superuser(), NodePlan.REPLICATOR));
+        } else {
+            server.stop();
+            out.accept(
+                    "The empty server on %s had the port, and is stopped. Its files stay."
+                            .formatted(server.data()));
         }
     }
 
     /// Where `psql` looks, if the server may write there. Nodes that share a machine have one each.
-    private static Path sockets(NodePlan plan) {
-        if (!plan.listen().equals("*")) {
-            return NodeDirectory.of(plan.data()).path();
-        }
-        return LocalServer.SOCKETS.stream()
-                .filter(Files::isWritable)
-                .findFirst()
-                .orElse(plan.data());
+    private static Path sockets(NodePlan plan, @Nullable UnixUser owner) throws Failure {
+        Path directory =
+                plan.listen().equals("*")
+                        ? LocalServer.SOCKETS.stream()
+                                .filter(usual -> PathCheck.permits(owner, "-w", usual))
+                                .findFirst()
+                                .orElse(plan.data())
+                        : NodeDirectory.of(plan.data()).path();
+        PathCheck.socket("PostgreSQL", directory, plan.options().port);
+        return directory;
     }
 
     /// Makes a directory of the owner's alone, and those above it that are missing.
@@ -140,6 +212,10 @@ record NewNode(NodeService service, Consumer<String> out, Consumer<String> warni
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
         }
+        giveTo(owner, path);
+    }
+
+    private static void giveTo(@Nullable UnixUser owner, Path path) throws IOException {
         if (owner != null) {
             Files.setAttribute(path, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
             Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);

@@ -2,8 +2,10 @@ package io.tamada.cli.setup;
 
 import io.tamada.agent.settings.NewCluster;
 import io.tamada.agent.settings.NodeDirectory;
+import io.tamada.agent.settings.PoolerSettings;
 import io.tamada.agent.settings.Secret;
 import io.tamada.core.net.HostPort;
+import io.tamada.dcs.codec.TlsNames;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.config.ServerParameters;
 import java.nio.file.Path;
@@ -57,9 +59,9 @@ final class NodeConfig {
                         "authentication",
                         Map.of(
                                 "username",
-                                "tamada",
+                                Account.RESTAPI.defaultUser(plan.takenOver()),
                                 "password",
-                                plan.secret().derived("restapi").reveal())));
+                                plan.password(Account.RESTAPI).reveal())));
         // Members check each other's certificates only where they have one to show.
         file.put("ctl", Map.of("certfile", plan.certificate().toString()));
         if (!plan.etcd().isEmpty()) {
@@ -72,7 +74,7 @@ final class NodeConfig {
             file.put(
                     "bootstrap",
                     GeneratedConfig.overlaid(
-                            new NewCluster(options.ttl, options.synchronous, plan.pooling())
+                            new NewCluster(options.ttl, plan.synchronous(), plan.pooling())
                                     .bootstrap(),
                             Map.of(
                                     "dcs",
@@ -101,7 +103,25 @@ final class NodeConfig {
                                 options.etcdPort,
                                 "etcd_peer_port",
                                 options.etcdPort + 1)));
+        if (options.poolerPort != PoolerSettings.USUAL_PORT) {
+            file = overlaid(file, "tamada", Map.of("pooler", Map.of("port", options.poolerPort)));
+        }
+        if (file.containsKey("bootstrap") && !plan.tlsNames().isEmpty()) {
+            Map<String, Object> names = Map.of("tamada", Map.of(TlsNames.KEY, plan.tlsNames()));
+            file = overlaid(file, "bootstrap", Map.of("dcs", names));
+        }
         return file;
+    }
+
+    private static Map<String, Object> overlaid(
+            Map<String, Object> file, String section, Map<String, Object> settings) {
+        return GeneratedConfig.overlaid(file, Map.of(section, settings));
+    }
+
+    /// PostgreSQL splits a list of directories at commas that are not in double quotes.
+    private static String listItem(Path directory) {
+        String text = directory.toString();
+        return text.contains(",") ? '"' + text.replace("\"", "\"\"") + '"' : text;
     }
 
     private static Map<String, Object> postgresql(NodePlan plan, Path programs, Path sockets) {
@@ -115,13 +135,16 @@ final class NodeConfig {
                 "authentication",
                         Map.of(
                                 "superuser",
-                                login(plan, plan.superuser(), plan.superuserPassword()),
+                                login(plan, plan.superuser(), plan.password(Account.SUPERUSER)),
                                 "replication",
-                                login(plan, NodePlan.REPLICATOR, plan.replicationPassword())),
+                                login(
+                                        plan,
+                                        NodePlan.REPLICATOR,
+                                        plan.password(Account.REPLICATION))),
                 "parameters",
                         Map.of(
                                 "unix_socket_directories",
-                                sockets.toString(),
+                                listItem(sockets),
                                 "ssl",
                                 "on",
                                 "ssl_cert_file",

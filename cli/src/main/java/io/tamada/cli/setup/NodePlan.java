@@ -4,17 +4,17 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.agent.settings.NewCluster;
 import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.agent.settings.Secret;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
-import java.util.StringJoiner;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /// A node as `tamada setup` will make it.
 ///
 /// @param others where other nodes are; empty for the first one.
 /// @param etcd empty where the nodes run it.
+/// @param passwords those that the operator has given; the others are derived from the secret.
 /// @param takenOver whether the cluster has begun with a server that was there before.
 /// @param options for what nobody is asked about.
 @RecordBuilder
@@ -26,9 +26,11 @@ record NodePlan(
         List<HostPort> etcd,
         Path data,
         Secret secret,
-        Secret superuserPassword,
+        Map<Account, Secret> passwords,
         boolean takenOver,
         boolean pooling,
+        NewCluster.Synchronous synchronous,
+        List<String> tlsNames,
         SetupOptions options)
         implements NodePlanBuilder.With {
 
@@ -38,14 +40,17 @@ record NodePlan(
         return others.isEmpty();
     }
 
-    String superuser() {
-        return takenOver ? "tamada" : "postgres";
+    /// Whether this node takes over the server that runs on this machine.
+    boolean takesOver() {
+        return isFirst() && takenOver;
     }
 
-    Secret replicationPassword() {
-        return options.replicationPassword == null
-                ? secret.derived("replication")
-                : new Secret(options.replicationPassword);
+    String superuser() {
+        return Account.SUPERUSER.defaultUser(takenOver);
+    }
+
+    Secret password(Account account) {
+        return passwords.getOrDefault(account, account.derivedPassword(secret));
     }
 
     /// Nodes on addresses of the loopback share one machine, and so its ports.
@@ -54,52 +59,22 @@ record NodePlan(
     }
 
     Path authority() {
-        return NodeDirectory.of(data).tls().resolve("authority.pem");
+        return NodeDirectory.of(data).authority();
     }
 
     Path certificate() {
         return authority().resolveSibling("node.pem");
     }
 
-    /// What to type on the next node. Passwords that somebody has chosen are asked for there.
-    String nextNode(String program) {
-        StringJoiner line = new StringJoiner(" ");
-        line.add(
-                "%s=%s %s setup --cluster %s --join %s"
-                        .formatted(
-                                SetupOptions.SECRET_VARIABLE,
-                                secret.reveal(),
-                                program,
-                                cluster,
-                                address));
-        if (!etcd.isEmpty()) {
-            line.add(
-                    "--etcd '"
-                            + etcd.stream().map(HostPort::toString).collect(Collectors.joining(","))
-                            + "'");
-        }
-        unusual(line, "--port", options.port, SetupOptions.USUAL_PORT);
-        unusual(line, "--api-port", options.apiPort, SetupOptions.USUAL_API_PORT);
-        unusual(line, "--etcd-port", options.etcdPort, SetupOptions.USUAL_ETCD_PORT);
-        unusual(line, "--ttl", options.ttl, NewCluster.USUAL_TTL);
-        if (options.synchronous != NewCluster.Synchronous.OFF) {
-            line.add("--synchronous " + options.synchronous.name().toLowerCase(Locale.ROOT));
-        }
-        if (takenOver) {
-            line.add("--taken-over");
-        }
-        if (!superuserPassword.equals(secret.derived("superuser"))) {
-            line.add("--superuser-password");
-        }
-        if (options.replicationPassword != null) {
-            line.add("--replication-password");
-        }
-        return line.toString();
-    }
-
-    private static void unusual(StringJoiner line, String option, int value, int usual) {
-        if (value != usual) {
-            line.add(option + " " + value);
-        }
+    /// Returns the value of `--synchronous` that describes a running cluster.
+    static NewCluster.Synchronous synchronousOf(ClusterConfig config) {
+        return switch (config.synchronous().mode()) {
+            case OFF -> NewCluster.Synchronous.OFF;
+            case QUORUM -> NewCluster.Synchronous.QUORUM;
+            case ON ->
+                    config.synchronous().strict()
+                            ? NewCluster.Synchronous.STRICT
+                            : NewCluster.Synchronous.ON;
+        };
     }
 }

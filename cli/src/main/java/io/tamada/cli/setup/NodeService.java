@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.cli.common.ShellWord;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.Systemctl;
 import io.tamada.postgres.os.UnixUser;
@@ -27,7 +28,9 @@ record NodeService(Path file, @Nullable String unit) {
     static NodeService of(Path file) {
         String name = String.valueOf(file.getFileName());
         boolean isUnits =
-                Systemctl.isThere() && DIRECTORY.equals(file.getParent()) && name.endsWith(".yml");
+                Systemctl.isThere()
+                        && DIRECTORY.equals(file.getParent())
+                        && name.matches("[A-Za-z0-9:_.-]+\\.yml");
         if (!isUnits) {
             return new NodeService(file, null);
         }
@@ -45,22 +48,28 @@ record NodeService(Path file, @Nullable String unit) {
         if (unit != null) {
             return "systemctl enable --now " + unit;
         }
-        String agent = program() + " agent " + file;
+        String agent = program() + " agent " + ShellWord.of(file);
         return Files.exists(environment())
-                ? "(set -a; . %s; exec %s)".formatted(environment(), agent)
+                ? "(set -a; . %s; exec %s)".formatted(ShellWord.of(environment()), agent)
                 : agent;
     }
 
     /// A command about the cluster.
     String command(String words) {
-        return program()
-                + " "
-                + words
-                + (file.equals(USUAL) || file.equals(usualFile()) ? "" : " -c " + file);
+        return program() + " " + words + (isDefault() ? "" : " -c " + ShellWord.of(file));
     }
 
-    /// As it was called: `tamada`, or the launcher of a checkout.
+    /// Whether commands find the file without `-c`.
+    boolean isDefault() {
+        return file.equals(USUAL) || file.equals(usualFile());
+    }
+
+    /// As it was called, quoted for a shell: `tamada`, or the launcher of a checkout.
     static String program() {
+        return ShellWord.of(calledAs());
+    }
+
+    private static String calledAs() {
         return System.getProperty("tamada.launcher", "tamada");
     }
 
@@ -87,7 +96,7 @@ record NodeService(Path file, @Nullable String unit) {
 
     /// The script that has started this process.
     static Path launcher() {
-        return Path.of(System.getProperty("tamada.script", program()));
+        return Path.of(System.getProperty("tamada.script", calledAs()));
     }
 
     /// Adds settings to the unit.

@@ -8,6 +8,7 @@ import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.ExitCodes;
 import io.tamada.cli.common.StoreOptions.Failure;
 import io.tamada.core.net.HostPort;
+import io.tamada.dcs.codec.TlsNames;
 import io.tamada.postgres.os.UnixUser;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -15,10 +16,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// From options, answers and defaults to a [NodePlan].
@@ -36,6 +39,7 @@ record Questions(
     /// @param isUsed whether that server holds anything.
     NodePlan plan(@Nullable Path running, boolean isUsed) throws Failure {
         checkNumbers();
+        List<String> tlsNames = tlsNames();
         String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
         String join = answer(options.join, "Other nodes that run already", NONE);
         List<String> others = new ArrayList<>();
@@ -70,12 +74,22 @@ record Questions(
                                         SetupOptions.HERE));
         Path usual = running != null && isUsed && others.isEmpty() ? running : usualData(cluster);
         Path data =
-                (options.data != null
+                PathCheck.checked(
+                        "--data-dir",
+                        options.data != null
                                 ? options.data
-                                : Path.of(answer(null, "Data directory", usual.toString())))
-                        .toAbsolutePath()
-                        .normalize();
+                                : Path.of(answer(null, "Data directory", usual.toString())));
         boolean takenOver = others.isEmpty() ? data.equals(running) : options.takenOver;
+        Map<Account, Secret> passwords = passwords(isTold || takenOver);
+        Dialogue aboutCluster = others.isEmpty() ? dialogue : null;
+        boolean pooling =
+                options.pooling
+                        || (aboutCluster != null
+                                && aboutCluster.confirm(
+                                        "Pool connections with PgBouncer, on ports %d and %d?"
+                                                .formatted(
+                                                        options.poolerPort,
+                                                        options.poolerPort + 1)));
         return new NodePlan(
                 cluster,
                 name,
@@ -84,14 +98,44 @@ record Questions(
                 etcd,
                 data,
                 secret,
-                superuserPassword(secret, isTold || takenOver),
+                passwords,
                 takenOver,
-                options.pooling
-                        || (others.isEmpty()
-                                && dialogue != null
-                                && dialogue.confirm(
-                                        "Pool connections with PgBouncer, on ports 6432 and 6433?")),
+                pooling,
+                synchronous(aboutCluster),
+                tlsNames,
                 options);
+    }
+
+    private NewCluster.Synchronous synchronous(@Nullable Dialogue asked) throws Failure {
+        if (options.synchronous != null) {
+            return options.synchronous;
+        }
+        return asked != null
+                        && asked.confirm(
+                                "With asynchronous replication, a failover can lose the most recent commits.\n"
+                                        + "Use synchronous replication, in which every commit waits for a standby?")
+                ? NewCluster.Synchronous.ON
+                : NewCluster.Synchronous.OFF;
+    }
+
+    private List<String> tlsNames() throws Failure {
+        List<String> written = TlsNames.split(String.join(",", options.tlsNames));
+        if (written.size() > TlsNames.MAXIMUM_COUNT) {
+            throw wrong(
+                    "--tls-name", written.size() + " names", "at most " + TlsNames.MAXIMUM_COUNT);
+        }
+        List<String> names = new ArrayList<>();
+        for (String text : written) {
+            String name = TlsNames.normalized(text);
+            if (name == null) {
+                throw wrong(
+                        "--tls-name",
+                        "'" + text.replaceAll(".*@", "***@") + "'",
+                        TlsNames.EXPECTED);
+            }
+            names.add(name);
+        }
+        return names;
     }
 
     private void checkNumbers() throws Failure {
@@ -99,11 +143,7 @@ record Questions(
         within("--api-port", options.apiPort, 1, HIGHEST_PORT);
         within("--etcd-port", options.etcdPort, 1, HIGHEST_PORT - 1);
         within("--ttl", options.ttl, NewCluster.SHORTEST_TTL, NewCluster.LONGEST_TTL);
-        List<Integer> ports =
-                List.of(options.port, options.apiPort, options.etcdPort, options.etcdPort + 1);
-        if (Set.copyOf(ports).size() < ports.size()) {
-            throw wrong("--port, --api-port, --etcd-port", ports.toString(), "different ports");
-        }
+        within("--pooler-port", options.poolerPort, 1, HIGHEST_PORT - 1);
     }
 
     private String answer(@Nullable String given, String question, String usual) throws Failure {
@@ -123,25 +163,80 @@ record Questions(
         if (given.isEmpty() && dialogue != null) {
             given = dialogue.secret("Secret of the cluster").strip();
         }
-        if (given.length() < ClusterSecret.SHORTEST || !given.matches("[\\w+/=.-]*")) {
-            throw wrong(
-                    SetupOptions.SECRET_VARIABLE,
-                    given.length() + " characters",
-                    "%d or more letters and digits: tamada.node.secret in the file of another node"
-                            .formatted(ClusterSecret.SHORTEST));
-        }
-        return new Secret(given);
+        return checkedSecret(
+                SetupOptions.SECRET_VARIABLE,
+                given,
+                isFirst
+                        ? "the output of `openssl rand -hex 24`"
+                        : "tamada.node.secret in the file of another node");
     }
 
-    private Secret superuserPassword(Secret secret, boolean isSettled) throws Failure {
-        String given = options.superuserPassword;
-        if (given == null
-                && !isSettled
-                && dialogue != null
-                && dialogue.confirm("Choose the superuser's password yourself?")) {
-            given = dialogue.secret("Password");
+    /// @param example where the user gets a valid secret.
+    static Secret checkedSecret(String variable, String given, String example) throws Failure {
+        String text = given.strip();
+        if (text.length() < ClusterSecret.SHORTEST || hasControlCharacter(text)) {
+            throw wrong(
+                    variable,
+                    text.length() + " characters",
+                    "one line of %d or more characters: %s"
+                            .formatted(ClusterSecret.SHORTEST, example));
         }
-        return given == null || given.isEmpty() ? secret.derived("superuser") : new Secret(given);
+        return new Secret(text);
+    }
+
+    private static boolean hasControlCharacter(String text) {
+        return text.chars().anyMatch(Character::isISOControl);
+    }
+
+    /// An option takes precedence over a variable. An empty password stands for the derived one.
+    ///
+    /// @param isSettled whether the operator has no choice of the superuser's password.
+    private Map<Account, Secret> passwords(boolean isSettled) throws Failure {
+        Map<Account, Secret> passwords = new EnumMap<>(Account.class);
+        for (Account account : Account.values()) {
+            String given = options.password(account);
+            if (given == null) {
+                given = environment.get(account.passwordVariable());
+            }
+            if (given == null
+                    && account == Account.SUPERUSER
+                    && !isSettled
+                    && dialogue != null
+                    && dialogue.confirm("Choose the superuser's password yourself?")) {
+                given = dialogue.secret("Password");
+            }
+            if (given != null) {
+                put(passwords, account, given);
+            }
+        }
+        return passwords;
+    }
+
+    private static void put(Map<Account, Secret> passwords, Account account, String given)
+            throws Failure {
+        // As in the configuration file, the line break that ends a value is not part of it.
+        String password = given.replaceFirst("[\\r\\n]+\\z", "");
+        if (hasControlCharacter(password)) {
+            throw wrong(account.option, "a line break or another control character", "one line");
+        }
+        if (password.isEmpty()) {
+            passwords.remove(account);
+        } else {
+            passwords.put(account, new Secret(password));
+        }
+    }
+
+    /// Prompts for a password that the cluster has rejected.
+    NodePlan askAgain(NodePlan plan, Account account, String user) throws Failure {
+        Map<Account, Secret> passwords = new HashMap<>(plan.passwords());
+        put(
+                passwords,
+                account,
+                Objects.requireNonNull(dialogue)
+                        .secret(
+                                "The cluster rejects the password of %s. Enter %s of a running node"
+                                        .formatted(user, account.setting)));
+        return plan.withPasswords(passwords);
     }
 
     private static List<HostPort> etcd(String text) throws Failure {

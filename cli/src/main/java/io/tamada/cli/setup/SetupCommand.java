@@ -2,10 +2,12 @@ package io.tamada.cli.setup;
 
 import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.OperatorCommand;
+import io.tamada.cli.common.ShellWord;
 import io.tamada.cli.common.StoreOptions;
-import io.tamada.core.net.HostPort;
 import io.tamada.postgres.os.FileFailure;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -62,31 +64,33 @@ public final class SetupCommand extends OperatorCommand {
 
     @Override
     public void run(StoreOptions store) throws StoreOptions.Failure {
-
         NodeService service =
                 NodeService.of(
                         output == null
                                 ? NodeService.usualFile()
-                                : output.toAbsolutePath().normalize());
+                                : PathCheck.checked("--output", output));
         if (patroni != null) {
             new FromPatroni(this::say, this::warn).run(patroni, service, force);
             return;
         }
-        NodeFile.refuseToReplace(service.file(), force);
+        refuseToReplace(service.file());
         try {
-            NodePlan plan =
-                    new NewNode(service, this::say, this::warn)
+            NewNode.Prepared node =
+                    new NewNode(service, this::say, new Obstacles(!noStart, this::warn))
                             .prepare(
                                     new Questions(
                                             options,
                                             System.getenv(),
                                             yes || !Dialogue.isTerminal() ? null : dialogue()));
+            NodePlan plan = node.draft().plan();
             if (noStart) {
                 say("Start it by: " + service.start());
             } else {
                 new FirstStart(service, plan, this::say).run();
             }
-            sayWhatIsNext(service, plan);
+            new ClosingText(plan, node.draft().settings(), service, node.servers())
+                    .lines()
+                    .forEach(this::say);
         } catch (IOException failure) {
             throw new StoreOptions.Failure(1, FileFailure.text(failure));
         } catch (InterruptedException told) {
@@ -95,24 +99,21 @@ public final class SetupCommand extends OperatorCommand {
         }
     }
 
-    private void sayWhatIsNext(NodeService service, NodePlan plan) {
-        say("\nThe cluster:  " + service.command("list"));
-        say(
-                "Clients:      host=%s port=%d user=%s; the password is in %s"
-                        .formatted(plan.address(), options.port, plan.superuser(), service.file()));
-        say("Dashboard:    https://%s/ui".formatted(new HostPort(plan.address(), options.apiPort)));
-        say(
-                "HAProxy:      %s haproxy-config --check-plain --from https://%s --ca-file %s"
-                        .formatted(
-                                NodeService.program(),
-                                new HostPort(plan.address(), options.apiPort),
-                                plan.authority()));
-        if (plan.isFirst() && plan.takenOver()) {
-            say("\nPostgreSQL needs one restart, when it suits you, before another node can join:");
-            say("  " + service.command("restart " + plan.cluster() + " --force"));
+    private void refuseToReplace(Path file) throws StoreOptions.Failure {
+        if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            Path other =
+                    file.resolveSibling(
+                            (options.cluster == null ? "NAME" : options.cluster) + ".yml");
+            throw Questions.wrong(
+                    "--output",
+                    "that " + file + " exists already",
+                    "a new file. For a second cluster on this machine, use --output %s. With --force, the existing file is replaced, and its secret and passwords are lost"
+                            .formatted(
+                                    ShellWord.of(
+                                            other.equals(file)
+                                                    ? file.resolveSibling("NAME.yml")
+                                                    : other)));
         }
-        say("\nThree nodes outlive the loss of one. Type this on the next, and keep it secret:");
-        say("  " + plan.nextNode(NodeService.program()));
     }
 
     private void say(String line) {

@@ -1,7 +1,10 @@
 package io.tamada.cli.setup;
 
 import io.tamada.agent.settings.NewCluster;
+import io.tamada.agent.settings.PoolerSettings;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,32 +22,34 @@ final class SetupOptions {
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "The cluster's name; default: main.")
+            description = "Name of the cluster. Default: main.")
     @Nullable String cluster;
 
     @Option(
             names = "--join",
             paramLabel = "HOSTS",
             description =
-                    "Other nodes, by commas; one is enough. The cluster's secret comes from $TAMADA_SECRET. Without it a new cluster begins.")
+                    "Join a running cluster through these nodes, separated by commas; one is enough. The cluster secret is read from $TAMADA_SECRET. Default: create a new cluster.")
     @Nullable String join;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "This node's name; default: the host name.")
+            description = "Name of this node. Default: the host name.")
     @Nullable String name;
 
     @Option(
             names = "--address",
             paramLabel = "HOST",
-            description = "Where the other nodes reach this one.")
+            description =
+                    "Host name or IP address at which the other nodes reach this node. Default: an address of this machine.")
     @Nullable String address;
 
     @Option(
             names = "--etcd",
             paramLabel = "here|HOSTS",
-            description = "here (default): the nodes run it. Or the addresses of one that you run.")
+            description =
+                    "Addresses of an external etcd, or `here` for an etcd that the nodes manage. Default: here.")
     @Nullable String etcd;
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "PostgreSQL's data directory.")
@@ -53,22 +58,28 @@ final class SetupOptions {
     @Option(
             names = "--bin-dir",
             paramLabel = "DIR",
-            description = "PostgreSQL's programs; default: those in PATH, or the newest.")
+            description =
+                    "Directory of the PostgreSQL binaries. Default: those in PATH, or the newest installed version.")
     @Nullable Path programs;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Of PostgreSQL; default: 5432.")
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "Port of PostgreSQL. Default: 5432.")
     int port = USUAL_PORT;
 
     @Option(
             names = "--api-port",
             paramLabel = "PORT",
-            description = "Of the REST API, the same on every node; default: 8008.")
+            description =
+                    "Port of the REST API, which must be the same on every node. Default: 8008.")
     int apiPort = USUAL_API_PORT;
 
     @Option(
             names = "--etcd-port",
             paramLabel = "PORT",
-            description = "The nodes' etcd takes it and the next; default: 2479.")
+            description =
+                    "Client port of the managed etcd. The peer port is PORT+1. Default: 2479.")
     int etcdPort = USUAL_ETCD_PORT;
 
     @Option(
@@ -76,7 +87,10 @@ final class SetupOptions {
             paramLabel = "PASSWORD",
             arity = "0..1",
             interactive = true,
-            description = "Asked for when no value follows; default: one is made.")
+            preprocessor = PasswordValue.class,
+            prompt = "Password of the superuser: ",
+            description =
+                    "Password of the PostgreSQL superuser. Without a value, setup prompts for it. Default: derived from the secret.")
     @Nullable String superuserPassword;
 
     @Option(
@@ -84,30 +98,64 @@ final class SetupOptions {
             paramLabel = "PASSWORD",
             arity = "0..1",
             interactive = true,
-            description = "Likewise.")
+            preprocessor = PasswordValue.class,
+            prompt = "Password of the replication role: ",
+            description =
+                    "Password of the replication role. Without a value, setup prompts for it. Default: derived from the secret.")
     @Nullable String replicationPassword;
+
+    @Option(
+            names = "--api-password",
+            paramLabel = "PASSWORD",
+            arity = "0..1",
+            interactive = true,
+            preprocessor = PasswordValue.class,
+            prompt = "Password of the REST API: ",
+            description =
+                    "Password of the REST API. Without a value, setup prompts for it. Default: derived from the secret.")
+    @Nullable String apiPassword;
+
+    @Option(
+            names = "--tls-name",
+            paramLabel = "NAME",
+            description =
+                    "Additional host name or IP address for the certificate of every node of a new cluster, such as the name of a proxy. Can be repeated.")
+    List<String> tlsNames = new ArrayList<>();
 
     @Option(
             names = "--synchronous",
             paramLabel = "MODE",
             description =
-                    "Whom commits of a new cluster wait for: off (default), on, strict or quorum.")
-    NewCluster.Synchronous synchronous = NewCluster.Synchronous.OFF;
+                    "Synchronous replication in a new cluster: off, on, strict or quorum. With off, a failover can lose the most recent commits. Default: off.")
+    NewCluster.@Nullable Synchronous synchronous;
 
     @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
             description =
-                    "When a new cluster replaces a dead leader; default: 5. Take 20 across continents.")
+                    "Time after which a new cluster replaces a dead leader. Use 20 across continents. Default: 5.")
     int ttl = NewCluster.USUAL_TTL;
 
     @Option(
             names = "--taken-over",
-            description = "With --join: the first node has taken a server over.")
+            description = "With --join: the cluster was created by taking over an existing server.")
     boolean takenOver;
 
-    @Option(
-            names = "--pooling",
-            description = "A new cluster runs PgBouncer on every node, on ports 6432 and 6433.")
+    @Option(names = "--pooling", description = "Run PgBouncer on every node of a new cluster.")
     boolean pooling;
+
+    @Option(
+            names = "--pooler-port",
+            paramLabel = "PORT",
+            description =
+                    "Port of the read-write pooler. The read-only pooler uses PORT+1. Default: 6432.")
+    int poolerPort = PoolerSettings.USUAL_PORT;
+
+    @Nullable String password(Account account) {
+        return switch (account) {
+            case SUPERUSER -> superuserPassword;
+            case REPLICATION -> replicationPassword;
+            case RESTAPI -> apiPassword;
+        };
+    }
 }

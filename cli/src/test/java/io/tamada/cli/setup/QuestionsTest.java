@@ -3,6 +3,7 @@ package io.tamada.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.agent.node.LastKnownConfig;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.Secret;
 import io.tamada.agent.settings.SettingsReader;
@@ -10,6 +11,7 @@ import io.tamada.agent.settings.SettingsResult;
 import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.DistributionServers;
 import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.RunningServer;
 import java.io.BufferedReader;
@@ -62,33 +64,12 @@ class QuestionsTest {
     }
 
     @Test
-    void theLineForTheNextNodeGivesItTheSamePasswordsPortsAndTimes() throws Exception {
-        NodePlan first =
-                plan(
-                        "--cluster shop --address fd00::1 --api-port 9000 --ttl 20 --synchronous quorum",
-                        Map.of(),
-                        null);
-        String[] line = first.nextNode("tamada").split("=| tamada setup ", -1);
-        NodePlan next = plan(line[2] + " --address fd00::2", Map.of(line[0], line[1]), null);
-
-        AgentSettings one = read(NodeConfig.of(first, root, root));
-        AgentSettings two = read(NodeConfig.of(next, root, root));
-        assertThat(next.others()).containsExactly("fd00::1");
-        assertThat(two.rest().connectAddress()).isEqualTo(new HostPort("fd00::2", 9000));
-        assertThat(two.postgresql().superuser()).isEqualTo(one.postgresql().superuser());
-        assertThat(two.postgresql().replication()).isEqualTo(one.postgresql().replication());
-        assertThat(two.bootstrap().dynamic())
-                .containsEntry("ttl", 20L)
-                .containsEntry("synchronous_mode", "quorum");
-    }
-
-    @Test
     void answersCountLikeOptionsAndAChosenPasswordIsNotPrinted() throws Exception {
         NodePlan plan =
                 plan(
                         "--port 5432",
                         Map.of(),
-                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\ny\n");
+                        "shop\n\ndb1\n10.0.0.1\nhttp://a:2379/, b\n/srv/pg/\ny\nit's: #1\ny\ny\n");
         assertThat(plan.pooling()).isTrue();
 
         AgentSettings settings = read(NodeConfig.of(plan, root, root));
@@ -96,14 +77,49 @@ class QuestionsTest {
                 .containsExactly(new HostPort("a", 2379), new HostPort("b", 2379));
         assertThat(settings.postgresql().dataDirectory()).isEqualTo(Path.of("/srv/pg"));
         assertThat(settings.postgresql().superuser().password()).isEqualTo(new Secret("it's: #1"));
-        assertThat(plan.nextNode("tamada")).endsWith("--superuser-password").doesNotContain("it's");
+        assertThat(settings.bootstrap().dynamic()).containsEntry("synchronous_mode", true);
+        assertThat(new JoinLine(settings, NodeService.of(NodeService.USUAL), false).text())
+                .endsWith("--superuser-password")
+                .doesNotContain("#1");
+    }
+
+    @Test
+    void tlsNamesBecomeASettingOfTheClusterNextToPooling() throws Exception {
+        NodePlan plan =
+                plan(
+                        "--pooling --tls-name DB.example.com,10.0.0.9 --tls-name *.db",
+                        Map.of(),
+                        null);
+
+        ClusterConfig config = LastKnownConfig.of(read(NodeConfig.of(plan, root, root)));
+        assertThat(config.tlsNames()).containsExactly("db.example.com", "10.0.0.9", "*.db");
+        assertThat(config.pooling().enabled()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--port 2480, port 2480 for both PostgreSQL and etcd's peers",
+        "--api-port 5432, port 5432 for both PostgreSQL and the REST API",
+        "--pooling --port 6432, port 6432 for both PostgreSQL and the read-write pooler",
+        "--pooling --api-port 6433, port 6433 for both the REST API and the read-only pooler",
+        "--pooling --pooler-port 2478, port 2479 for both etcd's clients and the read-only pooler"
+    })
+    void twoServicesOnOnePortAreRefused(String line, String found) throws Exception {
+        NetworkCheck check =
+                new NetworkCheck(plan(line, Map.of(), null), new Obstacles(false, _ -> {}));
+        assertThatThrownBy(check::distinctPorts)
+                .hasMessageContaining(found)
+                .hasFieldOrPropertyWithValue("code", 2);
     }
 
     @ParameterizedTest
     @CsvSource({
         "--cluster a/b, --cluster",
         "--ttl 2, --ttl",
-        "--port 2480, --port",
+        "--tls-name db:5432, --tls-name",
+        "--tls-name postgres://u:hidden@db, --tls-name",
+        "--replication-password=hidden\tword, --replication-password",
+        "--data-dir=/a\tb, --data-dir",
         "--address 0.0.0.0, --address",
         "--join a:8008, --join",
         "--join a, TAMADA_SECRET",

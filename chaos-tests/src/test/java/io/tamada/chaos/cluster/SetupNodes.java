@@ -1,0 +1,133 @@
+package io.tamada.chaos.cluster;
+
+import io.tamada.postgres.files.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// Nodes that `tamada setup` creates on one machine. Node N has the address 127.0.0.N, and all
+/// nodes have the same ports. Commands are typed into a shell, as an operator types them.
+final class SetupNodes implements AutoCloseable {
+
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    final int postgres = Ports.free();
+    final int api = Ports.free();
+    final int pooler = Ports.pair();
+    final Path place;
+
+    private int commands;
+
+    record Result(int code, String output) {
+
+        String lastLine() {
+            return output.lines().toList().getLast().strip();
+        }
+    }
+
+    SetupNodes() {
+        try {
+            place = Files.createTempDirectory("tamada-setup");
+            Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxr-xr-x"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    Path file(int node) {
+        return place.resolve("db" + node + ".yml");
+    }
+
+    Path data(int node) {
+        return place.resolve("db" + node + ", data");
+    }
+
+    /// Returns the options that differ from node to node.
+    String own(int node) {
+        return " --yes --name db%d --address 127.0.0.%1$d --bin-dir %s --data-dir '%s' --output %s"
+                .formatted(node, Programs.POSTGRES, data(node), file(node));
+    }
+
+    /// Creates the cluster on node 1.
+    Result first(String options) {
+        return run(
+                "tamada setup --ttl 20 --port %d --api-port %d --etcd-port %d --pooler-port %d %s"
+                                .formatted(postgres, api, Ports.pair(), pooler, options)
+                        + own(1));
+    }
+
+    Launched start(String line) {
+        String functions =
+                "tamada() { '%s' \"$@\"; }; PATH=%s:$PATH; "
+                        .formatted(AgentProgram.launcher(), Programs.POSTGRES);
+        return Launched.start(
+                Launched.As.CALLER,
+                place,
+                place.resolve("command" + ++commands + ".log"),
+                Map.of("PGCONNECT_TIMEOUT", "10"),
+                List.of("bash", "-c", functions + line));
+    }
+
+    Result attempt(String line) {
+        Launched shell = start(line);
+        return new Result(shell.exitWithin(TIMEOUT), shell.output());
+    }
+
+    /// @throws AssertionError if the command fails.
+    Result run(String line) {
+        Result result = attempt(line);
+        if (result.code() != 0) {
+            throw new AssertionError(line + ": " + result);
+        }
+        return result;
+    }
+
+    /// Repeats a command until it succeeds.
+    void await(String line) {
+        var _ =
+                Await.value(
+                        line,
+                        Duration.ofMinutes(1),
+                        () -> {
+                            Result result = attempt(line + " || { sleep 0.5; false; }");
+                            return result.code() == 0
+                                    ? new Await.Seen.Yes<>(result)
+                                    : new Await.Seen.NotYet<>(result.output());
+                        });
+    }
+
+    void edit(int node, UnaryOperator<String> change) throws IOException {
+        Files.writeString(file(node), change.apply(Files.readString(file(node))));
+    }
+
+    /// Stops a node cleanly, as `systemctl stop` does.
+    void stop(int node) {
+        Processes.withArgument(file(node).toString()).stream()
+                .filter(pid -> Processes.title(pid).contains("tamada-init"))
+                .forEach(Signals.TERM::to);
+        Await.until(
+                "node " + node + " to stop",
+                TIMEOUT,
+                () -> Processes.withArgument(file(node).toString()).isEmpty(),
+                () -> Processes.withArgument(file(node).toString()).toString());
+    }
+
+    @Override
+    public void close() throws IOException {
+        // The agents come first, because they would start the other processes again.
+        for (int node = 1; node <= 3; node++) {
+            Processes.withArgument(file(node).toString()).forEach(Signals.KILL::to);
+        }
+        Processes.withArgument(place + "/").forEach(Signals.KILL::to);
+        for (int node = 1; node <= 3; node++) {
+            Processes.killInstance(data(node));
+        }
+        DurableFiles.deleteTree(place);
+    }
+}

@@ -1,0 +1,56 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.etcd.ClusterSecret;
+import io.tamada.agent.etcd.NodeCertificates;
+import io.tamada.agent.settings.Secret;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.postgres.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.List;
+
+/// The CA certificate that is derived from a secret, and a client certificate signed by it. Both
+/// are in a private temporary directory until this object is closed.
+record CaCertificate(Path directory, NodeCertificates files) implements AutoCloseable {
+
+    static CaCertificate derive(Secret secret, String cluster)
+            throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("tamada-setup");
+        var key = new ClusterSecret(secret.reveal(), cluster, ClusterSecret.Signatures.P256);
+        var ca =
+                new CaCertificate(
+                        directory, new NodeCertificates(directory, key, InstantSource.system()));
+        try {
+            boolean _ = ca.files.renew(List.of());
+            return ca;
+        } catch (IOException | InterruptedException failure) {
+            ca.close();
+            throw failure;
+        }
+    }
+
+    String pem() throws IOException {
+        return Files.readString(files.authority());
+    }
+
+    /// Returns the path of the copy that every user can read. The node's own directory is private,
+    /// so the copy is next to the configuration file.
+    static Path publicCopy(Path configuration) {
+        String name = String.valueOf(configuration.getFileName()).replaceFirst("\\.ya?ml$", "");
+        return configuration.resolveSibling(name + "-ca.pem");
+    }
+
+    /// Writes a certificate file that every user can read, whatever the umask is.
+    static void publish(Path file, String pem) throws Failure, IOException {
+        NodeFile.write(file, pem, null);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    @Override
+    public void close() throws IOException {
+        DurableFiles.deleteTree(directory);
+    }
+}

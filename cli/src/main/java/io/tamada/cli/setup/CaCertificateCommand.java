@@ -1,0 +1,116 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.NodeDirectory;
+import io.tamada.agent.settings.Secret;
+import io.tamada.agent.settings.TamadaSettings;
+import io.tamada.cli.common.Dialogue;
+import io.tamada.cli.common.StoreCommand;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.postgres.os.FileFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Prints the CA certificate with which clients verify the nodes of a cluster.
+@Command(
+        name = "ca-certificate",
+        description = "Print the CA certificate that clients need for sslmode=verify-full.",
+        footer = {"", "Example: tamada ca-certificate"})
+public final class CaCertificateCommand extends StoreCommand {
+
+    private static final String NEW_SECRET_VARIABLE = "TAMADA_NEW_SECRET";
+
+    @Option(
+            names = "--new-secret",
+            description =
+                    "Also print the CA certificate that the cluster will have after its secret is"
+                            + " changed. The new secret is read from $TAMADA_NEW_SECRET, or from a prompt.")
+    private boolean newSecret;
+
+    @Option(
+            names = "--publish",
+            description =
+                    "Instead of printing, write the copy that every user of this machine can read:"
+                            + " NAME-ca.pem next to the configuration file NAME.yml.")
+    private boolean publish;
+
+    @Override
+    public void run(StoreOptions store) throws Failure {
+        Path file = Objects.requireNonNullElse(store.place(), StoreOptions.MACHINES_FILE);
+        Path copy = CaCertificate.publicCopy(PathCheck.absolute(file));
+        try {
+            if (!Files.isReadable(file)) {
+                print(publicCopy(file, copy));
+            } else if (publish) {
+                CaCertificate.publish(copy, certificates(file, store.requireAgent()));
+                print("Wrote " + copy + ".\n");
+            } else {
+                print(certificates(file, store.requireAgent()));
+            }
+        } catch (IOException failure) {
+            throw new Failure(1, FileFailure.text(failure));
+        } catch (InterruptedException told) {
+            Thread.currentThread().interrupt();
+            throw Failure.bare(1, "Aborted!");
+        }
+    }
+
+    /// Serves users who may not read the configuration file, which contains the secret.
+    private String publicCopy(Path file, Path copy) throws Failure, IOException {
+        if (publish || newSecret || !Files.isReadable(copy)) {
+            throw Questions.wrong(
+                    file.toString(),
+                    "no readable file",
+                    "the configuration file of a node; run this command on a node as root. After"
+                            + " `tamada ca-certificate --publish`, every user can print the certificate");
+        }
+        return Files.readString(copy);
+    }
+
+    private String certificates(Path file, AgentSettings settings)
+            throws Failure, IOException, InterruptedException {
+        TamadaSettings.Node node = settings.tamada().node();
+        if (node == null) {
+            throw Questions.wrong(
+                    file.toString(),
+                    "no tamada.node section",
+                    "the file of a node whose certificates Tamada issues; for other members, ask"
+                            + " whoever issued the certificate in ssl_cert_file");
+        }
+        Path inUse = NodeDirectory.of(settings.postgresql().dataDirectory()).authority();
+        String current =
+                Files.isReadable(inUse)
+                        ? Files.readString(inUse)
+                        : derived(node.secret(), settings.scope());
+        return newSecret ? current + derived(askSecret(node.secret()), settings.scope()) : current;
+    }
+
+    private static String derived(Secret secret, String cluster)
+            throws IOException, InterruptedException {
+        try (CaCertificate ca = CaCertificate.derive(secret, cluster)) {
+            return ca.pem();
+        }
+    }
+
+    private Secret askSecret(Secret current) throws Failure {
+        String given = System.getenv().getOrDefault(NEW_SECRET_VARIABLE, "");
+        if (given.isEmpty() && Dialogue.isTerminal()) {
+            given = dialogue().secret("New secret of the cluster");
+        }
+        Secret secret =
+                Questions.checkedSecret(
+                        NEW_SECRET_VARIABLE, given, "the output of `openssl rand -hex 24`");
+        if (secret.equals(current)) {
+            throw Questions.wrong(
+                    NEW_SECRET_VARIABLE,
+                    "the secret that is in the configuration file",
+                    "the secret that is to replace it");
+        }
+        return secret;
+    }
+}

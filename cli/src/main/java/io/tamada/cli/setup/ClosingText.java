@@ -1,0 +1,106 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.NewCluster;
+import io.tamada.cli.common.ShellWord;
+import io.tamada.core.net.HostPort;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What `tamada setup` prints at its end: how to connect, and how to add the next node.
+///
+/// @param servers the PostgreSQL servers of the other members.
+record ClosingText(
+        NodePlan plan, AgentSettings settings, NodeService service, List<HostPort> servers) {
+
+    /// The join line is the last line, where scripts expect it.
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        HostPort api = settings.rest().connectAddress();
+        lines.add("");
+        lines.add("Cluster status:  " + service.command("list"));
+        lines.add("Dashboard:       https://%s/ui".formatted(api));
+        lines.add("CA certificate:  " + ca() + " (copy it to the clients)");
+        lines.add(
+                "HAProxy:         %s haproxy-config --check-plain --from %s --ca-file %s"
+                        .formatted(
+                                NodeService.program(),
+                                ShellWord.of("https://" + api),
+                                ShellWord.of(ca())));
+        lines.add("");
+        lines.addAll(connecting());
+        if (plan.synchronous() == NewCluster.Synchronous.OFF) {
+            lines.add("");
+            lines.add(
+                    "Replication is asynchronous, so a failover can lose the most recent commits.");
+            lines.add("To make commits wait for a standby:");
+            lines.add("  " + service.command("edit-config -s synchronous_mode=true"));
+        }
+        if (plan.takesOver()) {
+            lines.add("");
+            lines.add(
+                    "PostgreSQL needs one restart, at a time of your choice, before another node can join:");
+            lines.add("  " + service.command("restart " + plan.cluster() + " --force"));
+        }
+        JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
+        lines.add("");
+        lines.add("A cluster of three nodes tolerates the failure of one node.");
+        lines.addAll(join.requirements());
+        lines.add(
+                "To add a node, run this on the new machine. Keep it secret; `%s` prints it again."
+                        .formatted(service.command("join-command")));
+        lines.add("  " + join.text());
+        return lines;
+    }
+
+    private Path ca() {
+        return CaCertificate.publicCopy(service.file());
+    }
+
+    private List<String> connecting() {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "Create a role and a database for your application. The superuser's password is in %s."
+                        .formatted(service.file()));
+        lines.add("  psql " + ShellWord.of(url(Account.SUPERUSER.user(settings), "postgres")));
+        lines.add("    CREATE ROLE app LOGIN;");
+        lines.add("    \\password app");
+        lines.add("    CREATE DATABASE app OWNER app;");
+        lines.add("The application connects to the primary with this URL. List every node in it.");
+        lines.add("  " + url("app", "app"));
+        if (hasOwnCertificate()) {
+            lines.add(
+                    "The server keeps its own certificate. Add that certificate's CA to the file in sslrootcert.");
+        } else if (plan.takenOver() && !plan.isFirst()) {
+            lines.add(
+                    "If the first node has its own certificate, add its CA to the file in sslrootcert.");
+        }
+        return lines;
+    }
+
+    private boolean hasOwnCertificate() {
+        String file = settings.postgresql().parameters().get("ssl_cert_file");
+        return !plan.certificate().toString().equals(file);
+    }
+
+    private String url(String user, String database) {
+        String hosts =
+                Stream.concat(servers.stream(), Stream.of(settings.postgresql().connectAddress()))
+                        .map(HostPort::toString)
+                        .distinct()
+                        .collect(Collectors.joining(","));
+        return "postgresql://%s@%s/%s?target_session_attrs=read-write&sslmode=verify-full&sslrootcert=%s"
+                .formatted(encoded(user), hosts, database, encoded(ca().toString()));
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%2F", "/");
+    }
+}

@@ -1,0 +1,48 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.cli.common.StoreCommand;
+import io.tamada.cli.common.StoreOptions;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Prints the line that adds another machine to this node's cluster.
+@Command(
+        name = "join-command",
+        description =
+                "Print the command that adds another machine to this node's cluster. The output"
+                        + " contains the cluster secret and the current passwords.",
+        footer = {"", "Example: tamada join-command"})
+public final class JoinCommand extends StoreCommand {
+
+    @Option(
+            names = "--ask-passwords",
+            description =
+                    "Leave the passwords out of the output; setup then prompts for them on the new"
+                            + " machine.")
+    private boolean askPasswords;
+
+    @Override
+    public void run(StoreOptions store) throws StoreOptions.Failure {
+        Path file = store.place();
+        if (file == null) {
+            throw Questions.wrong(
+                    "--config-file",
+                    "no readable configuration file",
+                    "the file of a node; run this command on a node, as root or as the owner of the data");
+        }
+        AgentSettings settings = store.requireAgent();
+        if (settings.tamada().node() == null || settings.rest().tls() == null) {
+            throw Questions.wrong(
+                    file.toString(),
+                    "no tamada.node section or no restapi.certfile",
+                    "a file that `tamada setup` has written for a new cluster or with --join; to add"
+                            + " a member to another cluster, copy this file and change its name and addresses");
+        }
+        JoinLine line =
+                new JoinLine(settings, NodeService.of(PathCheck.absolute(file)), !askPasswords);
+        line.requirements().forEach(this::warn);
+        print(line.text() + "\n");
+    }
+}

@@ -1,0 +1,159 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.node.LastKnownConfig;
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.Etcd3Settings;
+import io.tamada.agent.settings.NewCluster;
+import io.tamada.agent.settings.PoolerSettings;
+import io.tamada.agent.settings.Secret;
+import io.tamada.agent.settings.TamadaSettings;
+import io.tamada.cli.common.ShellWord;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.net.HostPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The command that adds another machine to the cluster of a node.
+///
+/// @param showsPasswords whether passwords that are not derived from the secret are part of the
+///     line. Otherwise `setup` prompts for them on the new machine.
+record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswords) {
+
+    private static final String DEFAULT_NAMESPACE = "service";
+
+    String text() {
+        List<String> words = variables();
+        words.add(NodeService.program());
+        words.add("setup");
+        words.addAll(options());
+        return String.join(" ", words);
+    }
+
+    /// Returns what the new machine needs in addition to the line.
+    List<String> requirements() {
+        List<String> requirements = new ArrayList<>();
+        if (node().runsEtcd()) {
+            return requirements;
+        }
+        Etcd3Settings etcd = settings.etcd3();
+        String files =
+                Stream.of(etcd.cacert(), etcd.cert(), etcd.key())
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.joining(", "));
+        if (!files.isEmpty()) {
+            requirements.add("The new machine needs these files to connect to etcd: " + files);
+        }
+        if (etcd.password() != null && !showsPasswords) {
+            requirements.add("Set PATRONI_ETCD3_PASSWORD on the new machine first.");
+        }
+        return requirements;
+    }
+
+    private TamadaSettings.Node node() {
+        return Objects.requireNonNull(settings.tamada().node());
+    }
+
+    private boolean isTakenOver() {
+        return Account.SUPERUSER.user(settings).equals(Account.SUPERUSER.defaultUser(true));
+    }
+
+    /// Returns null if the new node derives the password from the secret.
+    private @Nullable Secret chosenPassword(Account account) {
+        Secret password = account.password(settings);
+        return account.derivedPassword(node().secret()).equals(password) ? null : password;
+    }
+
+    /// Secrets are passed as variables, because other users can see the arguments of a process.
+    private List<String> variables() {
+        List<String> words = new ArrayList<>();
+        assign(words, SetupOptions.SECRET_VARIABLE, node().secret().reveal());
+        for (Account account : Account.values()) {
+            if (!account.user(settings).equals(account.defaultUser(isTakenOver()))) {
+                assign(words, account.userVariable(), account.user(settings));
+            }
+            assign(words, account.passwordVariable(), shown(chosenPassword(account)));
+        }
+        if (!settings.namespace().equals(DEFAULT_NAMESPACE)) {
+            assign(words, "PATRONI_NAMESPACE", "/" + settings.namespace());
+        }
+        if (!node().runsEtcd()) {
+            Etcd3Settings etcd = settings.etcd3();
+            if (etcd.protocol() == Etcd3Settings.Protocol.HTTPS) {
+                assign(words, "PATRONI_ETCD3_PROTOCOL", "https");
+            }
+            assign(words, "PATRONI_ETCD3_CACERT", etcd.cacert());
+            assign(words, "PATRONI_ETCD3_CERT", etcd.cert());
+            assign(words, "PATRONI_ETCD3_KEY", etcd.key());
+            assign(words, "PATRONI_ETCD3_USERNAME", etcd.username());
+            assign(words, "PATRONI_ETCD3_PASSWORD", shown(etcd.password()));
+            assign(words, "PATRONI_ETCD3_SRV", etcd.search().domain());
+        }
+        return words;
+    }
+
+    private @Nullable String shown(@Nullable Secret password) {
+        return showsPasswords && password != null ? password.reveal() : null;
+    }
+
+    private static void assign(List<String> words, String variable, @Nullable String value) {
+        if (value != null) {
+            words.add(variable + "=" + ShellWord.of(value));
+        }
+    }
+
+    private List<String> options() {
+        List<String> words = new ArrayList<>();
+        HostPort api = settings.rest().connectAddress();
+        words.add("--cluster " + ShellWord.of(settings.scope()));
+        words.add("--join " + ShellWord.of(api.host()));
+        if (!node().runsEtcd()) {
+            List<String> hosts = settings.etcd3().hosts().stream().map(HostPort::toString).toList();
+            words.add("--etcd " + ShellWord.of(String.join(",", hosts)));
+        }
+        int port = settings.postgresql().connectAddress().port();
+        unusual(words, "--port", port, SetupOptions.USUAL_PORT);
+        unusual(words, "--api-port", api.port(), SetupOptions.USUAL_API_PORT);
+        unusual(words, "--etcd-port", node().etcdClientPort(), SetupOptions.USUAL_ETCD_PORT);
+        unusual(
+                words,
+                "--pooler-port",
+                settings.tamada().pooler().port(),
+                PoolerSettings.USUAL_PORT);
+        ClusterConfig config = LastKnownConfig.of(settings);
+        if (!config.json().equals("{}")) {
+            int ttl =
+                    Math.clamp(
+                            config.ttl().toSeconds(),
+                            NewCluster.SHORTEST_TTL,
+                            NewCluster.LONGEST_TTL);
+            unusual(words, "--ttl", ttl, NewCluster.USUAL_TTL);
+        }
+        NewCluster.Synchronous synchronous = NodePlan.synchronousOf(config);
+        if (synchronous != NewCluster.Synchronous.OFF) {
+            words.add("--synchronous " + synchronous.name().toLowerCase(Locale.ROOT));
+        }
+        if (isTakenOver()) {
+            words.add("--taken-over");
+        }
+        if (!service.isDefault()) {
+            words.add("--output " + ShellWord.of(service.file()));
+        }
+        for (Account account : Account.values()) {
+            if (!showsPasswords && chosenPassword(account) != null) {
+                words.add(account.option);
+            }
+        }
+        return words;
+    }
+
+    private static void unusual(List<String> words, String option, int value, int usual) {
+        if (value != usual) {
+            words.add(option + " " + value);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.tamada.cli.setup;
+
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.SettingsReader;
+import io.tamada.agent.settings.SettingsResult;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.agent.settings.YamlDocument;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.StoreOptions.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The configuration file of a new node before it is installed, and what the agent reads from it.
+record NodeDraft(NodePlan plan, String text, AgentSettings settings, StoreSettings store) {
+
+    /// @param environment its `PATRONI_*` variables become part of the file.
+    /// @param scratch a private directory.
+    /// @throws Failure if the agent would refuse the file, or would read another value than was
+    ///     given.
+    static NodeDraft of(
+            NodePlan plan,
+            Map<String, Object> config,
+            Map<String, String> environment,
+            Path scratch)
+            throws Failure, IOException {
+        Map<String, String> overrides = new HashMap<>(environment);
+        // The plan has these passwords already, unless an option or an answer has replaced them.
+        for (Account account : Account.values()) {
+            overrides.remove(account.passwordVariable());
+        }
+        String text =
+                GeneratedConfig.text(
+                        GeneratedConfig.overlaid(config, YamlDocument.ofEnvironment(overrides)),
+                        List.of());
+        Path file = Files.writeString(scratch.resolve("draft.yml"), text);
+        AgentSettings settings =
+                switch (SettingsReader.read(file, overrides)) {
+                    case SettingsResult.Loaded(var loaded, _) -> loaded;
+                    case SettingsResult.Refused(var errors, _) -> throw refused(errors, file);
+                };
+        for (Account account : Account.values()) {
+            if (!plan.password(account).equals(account.password(settings))) {
+                throw Questions.wrong(
+                        account.option,
+                        "an invisible character that the configuration file cannot hold",
+                        "a password without it");
+            }
+        }
+        same("--cluster", plan.cluster(), settings.scope(), "PATRONI_SCOPE");
+        same(
+                "--data-dir",
+                plan.data(),
+                settings.postgresql().dataDirectory(),
+                "PATRONI_POSTGRESQL_DATA_DIR");
+        return switch (StoreSettings.read(file, null, overrides)) {
+            case StoreSettings.Result.Loaded(var store) ->
+                    new NodeDraft(plan, text, settings, store);
+            case StoreSettings.Result.Refused(var errors) -> throw refused(errors, file);
+        };
+    }
+
+    /// The CA and the directories that `setup` creates depend on these values.
+    private static void same(String option, Object planned, Object read, String variable)
+            throws Failure {
+        if (!planned.equals(read)) {
+            throw Questions.wrong(
+                    option,
+                    "that the agent would use '%s' instead of '%s'".formatted(read, planned),
+                    "a value without surrounding spaces, and no other value in " + variable);
+        }
+    }
+
+    private static Failure refused(List<String> errors, Path file) {
+        return new Failure(
+                ExitCodes.BAD_CONFIGURATION,
+                String.join("\n", errors).replace(file.toString(), "the new configuration"));
+    }
+}

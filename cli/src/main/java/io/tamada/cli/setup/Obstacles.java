@@ -1,0 +1,20 @@
+package io.tamada.cli.setup;
+
+import io.tamada.cli.common.StoreOptions.Failure;
+import java.util.function.Consumer;
+
+/// Receives problems that keep a node from starting now, but that the operator can fix outside its
+/// configuration. They are errors if `setup` is to start the node, and warnings with `--no-start`.
+record Obstacles(boolean startsNode, Consumer<String> warnings) {
+
+    void report(Failure problem) throws Failure {
+        if (startsNode) {
+            throw problem;
+        }
+        warn(String.valueOf(problem.getMessage()));
+    }
+
+    void warn(String text) {
+        warnings.accept(text);
+    }
+}

@@ -1,0 +1,186 @@
+package io.tamada.cli.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.cli.common.ShellWord;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.cli.doctor.ServedCertificate;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.net.HostPort;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.rest.control.Body;
+import io.tamada.rest.peer.PeerTls;
+import io.tamada.rest.peer.WebQuestions;
+import io.tamada.tls.PemFiles;
+import io.tamada.tls.TlsFileException;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster that `tamada setup --join` has found.
+///
+/// @param api the REST API of the node that answered.
+/// @param document its answer to `/cluster`; empty if it did not answer.
+/// @param config null if the node does not know the dynamic configuration yet.
+record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig config) {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// Contacts the nodes named by `--join`. A certificate that the CA of the secret has signed
+    /// confirms the address, the secret and the cluster name at once.
+    static RunningCluster find(NodePlan plan, CaCertificate ca) throws Failure {
+        try {
+            var authority =
+                    PemFiles.certificates(ca.files().authority()).iterator().next().getPublicKey();
+            List<String> unreachable = new ArrayList<>();
+            for (String host : plan.others()) {
+                HostPort api = new HostPort(host, plan.options().apiPort);
+                try {
+                    var chain = ServedCertificate.chain(api, false);
+                    if (!chain.isEmpty()) {
+                        chain.getFirst().verify(authority);
+                        return read(api, ca);
+                    }
+                    unreachable.add(api + " (no certificate)");
+                } catch (IOException failure) {
+                    unreachable.add("%s (%s)".formatted(api, failure.getMessage()));
+                }
+            }
+            throw Questions.wrong(
+                    "--join",
+                    "no node at " + String.join(", ", unreachable),
+                    "a running node whose REST API port is not blocked by a firewall");
+        } catch (GeneralSecurityException | TlsFileException stranger) {
+            throw Questions.wrong(
+                    "--join",
+                    "a node with another secret, or of another cluster than " + plan.cluster(),
+                    "the line that `tamada join-command` prints on that node");
+        }
+    }
+
+    static WebQuestions client(CaCertificate ca) {
+        return new WebQuestions(
+                new PeerTls(ca.files().authority(), ca.files().identity(), null, null));
+    }
+
+    private static RunningCluster read(HostPort api, CaCertificate ca) throws Failure {
+        List<WebQuestions.Outcome> answers =
+                client(ca)
+                        .get(
+                                List.of(
+                                        "https://" + api + "/cluster",
+                                        "https://" + api + "/config"),
+                                TIMEOUT);
+        if (answers.getFirst() instanceof WebQuestions.Outcome.Nothing(String reason)) {
+            throw Questions.wrong(
+                    "--join",
+                    "a node at %s whose REST API cannot be used (%s)".formatted(api, reason),
+                    "the address in restapi.connect_address of a running node");
+        }
+        JsonNode document =
+                answers.getFirst() instanceof WebQuestions.Outcome.Said(_, String body)
+                        ? Body.parse(body)
+                        : null;
+        ClusterConfig config =
+                answers.getLast() instanceof WebQuestions.Outcome.Said(int status, String body)
+                                && status == 200
+                        ? ClusterConfigCodec.decode(Bytes.utf8(body), _ -> {})
+                        : null;
+        return new RunningCluster(
+                api, Objects.requireNonNullElseGet(document, Body::empty), config);
+    }
+
+    private Stream<JsonNode> members() {
+        List<JsonNode> members = new ArrayList<>();
+        document.path("members").forEach(members::add);
+        return members.stream();
+    }
+
+    List<String> hosts() {
+        return members().map(member -> member.path("host").asText(api.host())).toList();
+    }
+
+    List<HostPort> servers() {
+        return members().filter(RunningCluster::hasServer).map(RunningCluster::server).toList();
+    }
+
+    private static boolean hasServer(JsonNode member) {
+        return member.has("host") && member.has("port");
+    }
+
+    private static HostPort server(JsonNode member) {
+        return new HostPort(member.path("host").asText(), member.path("port").asInt());
+    }
+
+    /// Returns the server to test logins with: the leader's, or else that of another running
+    /// member. Returns null if no server is running.
+    @Nullable HostPort runningServer() {
+        return members()
+                .filter(RunningCluster::hasServer)
+                .filter(member -> member.path("state").asText().matches("running|streaming"))
+                .min(Comparator.comparing(one -> !one.path("role").asText().endsWith("leader")))
+                .map(RunningCluster::server)
+                .orElse(null);
+    }
+
+    /// Refuses a plan that does not fit this cluster, and completes it with what the cluster knows.
+    NodePlan adopt(NodePlan plan, NodeService service, Obstacles obstacles) throws Failure {
+        if (members().anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
+            throw Questions.wrong("--name", plan.name() + ", which a member has", "another name");
+        }
+        if (api.host().equals(plan.address())) {
+            throw Questions.wrong(
+                    "--address",
+                    plan.address() + ", at which another node is running",
+                    "the address of this machine");
+        }
+        if (document.has("members") && !document.has("membership") && plan.etcd().isEmpty()) {
+            throw Questions.wrong(
+                    "--etcd",
+                    "a managed etcd, but the cluster uses an external one",
+                    "the line that `tamada join-command` prints on a node");
+        }
+        // The node that was named may have no vote in etcd yet, and cannot add a node then.
+        NodePlan joined =
+                plan.withOthers(
+                        Stream.concat(plan.others().stream(), hosts().stream())
+                                .distinct()
+                                .toList());
+        if (config == null) {
+            return joined;
+        }
+        if (!config.tlsNames().containsAll(plan.tlsNames())) {
+            List<String> all =
+                    Stream.concat(config.tlsNames().stream(), plan.tlsNames().stream())
+                            .distinct()
+                            .toList();
+            throw Questions.wrong(
+                    "--tls-name",
+                    "a name that the cluster does not have",
+                    "this option on the first node only; on a running node, add the name with: "
+                            + service.command(
+                                    "edit-config -s "
+                                            + ShellWord.of("tamada.tls_names=" + quotedList(all))));
+        }
+        if (plan.pooling() && !config.pooling().enabled()) {
+            obstacles.warn(
+                    "--pooling has no effect with --join; enable pooling for the whole cluster with: "
+                            + service.command("pooling on"));
+        }
+        return joined.with()
+                .pooling(config.pooling().enabled())
+                .tlsNames(config.tlsNames())
+                .synchronous(NodePlan.synchronousOf(config))
+                .build();
+    }
+
+    private static String quotedList(List<String> names) {
+        return "[\"" + String.join("\", \"", names) + "\"]";
+    }
+}
