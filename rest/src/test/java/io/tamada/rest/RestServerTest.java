@@ -6,7 +6,10 @@ import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -146,6 +149,30 @@ class RestServerTest {
         assertThat(askedBy("curl/8.5")).contains("\"received_location\":" + before.value());
         assertThat(askedBy(agent)).contains("\"received_location\":" + later.value());
         WORLD.received = before;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPEN, 200", "SHUT, 503"})
+    void aCheckAtTheEndOfTheBootstrapWaitsBrieflyForTheServerToOpen(ClientGate then, int status)
+            throws IOException {
+        World fresh = new World();
+        fresh.primaryTimeline = Timeline.FIRST;
+        fresh.synchronous = new ServerStatus.Synchronous("", ClientGate.SHUT, true);
+        fresh.primary();
+        fresh.probe.onDemand(
+                () -> {
+                    fresh.pass(Duration.ofSeconds(1));
+                    fresh.synchronous = new ServerStatus.Synchronous("", then, true);
+                    fresh.primary();
+                });
+        RestServer own =
+                new RestServer(fresh::settings, fresh.api(), fresh.failsafe(), fresh.control());
+        try {
+            int ownPort = ((RestServer.Started.Listening) own.start()).port();
+            assertThat(Wire.once(ownPort, "GET", "/primary").status()).isEqualTo(status);
+        } finally {
+            own.stop();
+        }
     }
 
     @Test
@@ -318,6 +345,7 @@ class RestServerTest {
     @Test
     void beforeTheFirstRoundTheAgentIsAliveAndNothingElse() throws IOException {
         World fresh = new World();
+        fresh.primaryTimeline = Timeline.FIRST;
         RestServer server =
                 new RestServer(fresh::settings, fresh.api(), fresh.failsafe(), fresh.control());
         int freshPort = ((RestServer.Started.Listening) server.start()).port();

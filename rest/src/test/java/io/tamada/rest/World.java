@@ -72,6 +72,7 @@ public final class World implements TimeSource {
     public final ProbeBoard probe = new ProbeBoard();
     public final FailsafeBoard consent = new FailsafeBoard();
     public int consents;
+    public Timeline primaryTimeline = new Timeline(3);
     public RestSettings.@Nullable Login login;
 
     /// What an extra header says.
@@ -275,7 +276,7 @@ public final class World implements TimeSource {
         return new ServerStatus(
                 now,
                 false,
-                new Timeline(3),
+                primaryTimeline,
                 LEADER_LSN,
                 null,
                 null,

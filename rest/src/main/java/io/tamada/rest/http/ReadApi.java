@@ -2,15 +2,20 @@ package io.tamada.rest.http;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.lease.WriteDeadline;
+import io.tamada.core.cluster.Initialization;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.postgres.ClientGate;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
+import io.tamada.core.wal.Timeline;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.PoolerApi;
@@ -127,6 +132,25 @@ public final class ReadApi {
         }
         GreetingApi.Answer answer = desk.answer(target.query());
         return Answer.json(answer.status(), answer.body().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Whether this member is finishing the bootstrap of the cluster, and `/primary` is about to
+    /// turn to 200. Patroni writes the leader key only at the end of a bootstrap, so scripts expect
+    /// a primary as soon as they see the key. Tamada takes the key before it starts the server.
+    boolean isFinishingBootstrap() {
+        HealthFacts health = moment().health();
+        Snapshot snapshot = health.snapshot();
+        if (!health.leads() || snapshot == null || health.standbyCluster()) {
+            return false;
+        }
+        ClusterView view = snapshot.view();
+        ServerStatus status = health.recentStatus();
+        if (status == null) {
+            return view != null && !(view.initialization() instanceof Initialization.Done);
+        }
+        return status.synchronous().gate() == ClientGate.SHUT
+                && status.timeline().equals(Timeline.FIRST)
+                && snapshot.decision().rule() != RuleId.GATE_SHUT;
     }
 
     /// Lets the server be asked anew.

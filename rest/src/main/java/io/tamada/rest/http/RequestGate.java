@@ -32,6 +32,7 @@ import io.tamada.rest.health.HealthCheck;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /// Load balancers ask for little else than health, so that path stays short: no route matching by
 /// reflection, no thread hand-over, no rendering.
 ///
-/// Agents alone, ours and Patroni's, are kept waiting for a moment when they ask for the status:
+/// Agents, ours and Patroni's, are kept waiting for a moment when they ask for the status:
 /// they compare positions in a race. With quorum commit one standby alone may have what was
 /// acknowledged a moment ago; the position of a second ago would let another one be promoted
 /// without it.
@@ -153,9 +154,21 @@ final class RequestGate extends ChannelDuplexHandler {
                                 request.headers().get("X-Haproxy-Server-State", ""));
             }
             if (STATUS.equals(route.read()) && isAgent(request)) {
-                commandRunning = true;
-                connection.commanded();
-                answerAnew(context, request, api.demandReading());
+                Monotonic demanded = defer();
+                answerWhen(
+                        context,
+                        request,
+                        () -> api.isReadSince(demanded) || api.isLate(demanded),
+                        () -> api.statusReadSince(demanded));
+                return;
+            }
+            if (PRIMARY.equals(route.read()) && api.isFinishingBootstrap()) {
+                Monotonic demanded = defer();
+                answerWhen(
+                        context,
+                        request,
+                        () -> !api.isFinishingBootstrap() || api.isLate(demanded),
+                        () -> api.answer(PRIMARY, target));
                 return;
             }
             respond(
@@ -205,20 +218,32 @@ final class RequestGate extends ChannelDuplexHandler {
         return name != null && (name.startsWith("Tamada/") || name.startsWith("Patroni/"));
     }
 
-    /// Answers as soon as the server was asked after the request came, or when that takes too long.
-    private void answerAnew(
-            ChannelHandlerContext context, HttpRequest request, Monotonic demanded) {
+    /// Marks the request as one that is answered later, and has the server queried again.
+    ///
+    /// @return the moment from which a reading is new enough.
+    private Monotonic defer() {
+        commandRunning = true;
+        connection.commanded();
+        return api.demandReading();
+    }
+
+    /// Answers as soon as the condition holds, without blocking the event loop.
+    private void answerWhen(
+            ChannelHandlerContext context,
+            HttpRequest request,
+            BooleanSupplier ready,
+            Supplier<Answer> answer) {
         if (!context.channel().isActive()) {
             ReferenceCountUtil.release(request);
-        } else if (api.isReadSince(demanded) || api.isLate(demanded)) {
+        } else if (ready.getAsBoolean()) {
             commandRunning = false;
-            respond(context, request, api.statusReadSince(demanded));
+            respond(context, request, answer.get());
             context.flush();
         } else {
             var _ =
                     context.executor()
                             .schedule(
-                                    () -> answerAnew(context, request, demanded),
+                                    () -> answerWhen(context, request, ready, answer),
                                     LOOK_AGAIN_MILLIS,
                                     TimeUnit.MILLISECONDS);
         }
