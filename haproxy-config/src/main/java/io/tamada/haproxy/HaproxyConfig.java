@@ -1,6 +1,7 @@
 package io.tamada.haproxy;
 
 import java.time.Duration;
+import java.util.Set;
 
 /// Renders `haproxy.cfg`. Accepted without a warning by HAProxy 2.6 and later.
 public final class HaproxyConfig {
@@ -19,6 +20,18 @@ public final class HaproxyConfig {
                 hold other 7d
                 timeout retry 1s
 
+            """;
+
+    private static final String SOURCE_AFFINITY =
+            """
+                # A client cancels a query on a new connection, which must reach the same server as the query.
+                # Therefore all connections from one address go to one server. The table keeps the address on
+                # that server while it has sessions there, even if other servers come or go.
+                balance source
+                hash-type consistent
+                stick-table type ipv6 size 100k expire 10s
+                tcp-request content track-sc0 src
+                stick on src
             """;
 
     private HaproxyConfig() {}
@@ -150,8 +163,7 @@ public final class HaproxyConfig {
                                 # At most one member answers 200: the holder of a valid leader lease.
                                 balance first
                             """);
-            case REPLICAS, POOLERS, READ_POOLERS ->
-                    out.append("    balance ").append(settings.reads().algorithm()).append('\n');
+            case REPLICAS, POOLERS, READ_POOLERS -> out.append(balance(settings.reads()));
         }
         // A paused pooler lets logins wait.
         if (!backend.isPooled()) {
@@ -184,10 +196,24 @@ public final class HaproxyConfig {
         }
         out.append("\n    http-check expect status 200\n");
         out.append(serverDefaults(settings));
-        slots.taken()
-                .forEach((slot, member) -> out.append(server(backend, slot, member, settings)));
-        out.append(freeSlots(settings, slots)).append('\n');
+        out.append(servers(backend, slots, settings.slots(), settings.lookedUp())).append('\n');
         return out.toString();
+    }
+
+    private static String balance(ReadBalance balance) {
+        return balance == ReadBalance.SOURCE
+                ? SOURCE_AFFINITY
+                : "    # With this algorithm, a request to cancel a query may reach the wrong server.\n"
+                        + ("    balance " + balance.algorithm() + "\n");
+    }
+
+    /// The server lines of one backend: the members, then the free slots.
+    static String servers(
+            ProxyBackend backend, ProxySlots slots, int leastSlots, Set<String> lookedUp) {
+        var out = new StringBuilder();
+        slots.taken()
+                .forEach((slot, member) -> out.append(server(backend, slot, member, lookedUp)));
+        return out.append(freeSlots(leastSlots, slots)).toString();
     }
 
     private static String serverDefaults(ProxySettings settings) {
@@ -220,7 +246,7 @@ public final class HaproxyConfig {
     }
 
     private static String server(
-            ProxyBackend backend, int slot, ProxyMember member, ProxySettings settings) {
+            ProxyBackend backend, int slot, ProxyMember member, Set<String> lookedUp) {
         return "    # "
                 + member.name()
                 + "\n    server "
@@ -229,13 +255,13 @@ public final class HaproxyConfig {
                 + member.endpoint(backend)
                 + " port "
                 + member.restPort()
-                + (settings.lookedUp().contains(member.host()) ? " resolvers names" : "")
+                + (lookedUp.contains(member.host()) ? " resolvers names" : "")
                 + '\n';
     }
 
     /// Free slots one range at a time; a slot between two members may be free after a removal.
-    private static String freeSlots(ProxySettings settings, ProxySlots slots) {
-        int last = Math.max(settings.slots(), slots.capacity());
+    private static String freeSlots(int leastSlots, ProxySlots slots) {
+        int last = Math.max(leastSlots, slots.capacity());
         var out = new StringBuilder();
         int slot = 1;
         while (slot <= last) {

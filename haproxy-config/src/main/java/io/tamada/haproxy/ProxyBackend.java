@@ -1,5 +1,7 @@
 package io.tamada.haproxy;
 
+import org.jspecify.annotations.Nullable;
+
 /// The backends of the configuration. Each has a server for every slot; the health check
 /// alone decides which of them take connections.
 public enum ProxyBackend {
@@ -14,6 +16,16 @@ public enum ProxyBackend {
     ProxyBackend(String label, String checkPath) {
         this.label = label;
         this.checkPath = checkPath;
+    }
+
+    /// The backend of this name, or null if Tamada generates none of that name.
+    static @Nullable ProxyBackend labelled(String label) {
+        for (ProxyBackend backend : values()) {
+            if (backend.label.equals(label)) {
+                return backend;
+            }
+        }
+        return null;
     }
 
     /// Its name in the configuration file and on the runtime socket.

@@ -38,6 +38,11 @@ public record ProxyMember(
         this(name, host, postgresPort, restPort, USUAL_POOLER_PORT);
     }
 
+    /// The same member under another host name or address.
+    public ProxyMember at(String otherHost) {
+        return new ProxyMember(name, otherHost, postgresPort, restPort, poolerPort);
+    }
+
     int port(ProxyBackend backend) {
         return switch (backend) {
             case PRIMARY, REPLICAS -> postgresPort;

@@ -106,7 +106,7 @@ public record ProxySettings(
                 Listen.everywhere(),
                 RestCheck.plain(),
                 CheckTiming.forFailoverInASecond(),
-                ReadBalance.LEAST_CONNECTIONS,
+                ReadBalance.SOURCE,
                 8,
                 Path.of("/run/haproxy/admin.sock"),
                 Duration.ofSeconds(10),

@@ -1,11 +1,16 @@
 package io.tamada.haproxy;
 
-/// How read-only connections are spread over the standbys.
+/// How connections are distributed over the standbys and over the poolers.
+///
+/// A client cancels a query on a new connection, and only the server that runs the query can act on
+/// that request. Only [#SOURCE] sends both connections to the same server.
 public enum ReadBalance {
-    /// Each standby in turn. Right for short sessions of one kind.
+    /// All connections from one client address go to the same server.
+    SOURCE("source"),
+    /// Each server in turn. Suits short sessions of similar cost.
     ROUND_ROBIN("roundrobin"),
-    /// The standby with the fewest connections. Right for sessions that stay, as those of pools
-    /// do: a standby that comes back is filled first.
+    /// The server with the fewest connections. Suits long sessions, such as those of connection
+    /// pools: a standby that comes back is filled first.
     LEAST_CONNECTIONS("leastconn");
 
     private final String algorithm;
@@ -14,7 +19,7 @@ public enum ReadBalance {
         this.algorithm = algorithm;
     }
 
-    /// HAProxy's word for it, after `balance`.
+    /// The argument of HAProxy's `balance` directive.
     String algorithm() {
         return algorithm;
     }

@@ -57,7 +57,7 @@ public record ServerState(
             if (field.length <= CHECK_PORT) {
                 throw new IllegalArgumentException("servers state line is too short: " + line);
             }
-            ProxyBackend backend = backend(field[BACKEND]);
+            ProxyBackend backend = ProxyBackend.labelled(field[BACKEND]);
             int slot = slot(field[NAME]);
             if (backend != null && slot > 0) {
                 states.add(
@@ -103,15 +103,6 @@ public record ServerState(
             return Admission.MAINTENANCE;
         }
         return (bits & DRAIN_BITS) != 0 ? Admission.DRAIN : Admission.READY;
-    }
-
-    private static @Nullable ProxyBackend backend(String label) {
-        for (ProxyBackend backend : ProxyBackend.values()) {
-            if (backend.label().equals(label)) {
-                return backend;
-            }
-        }
-        return null;
     }
 
     private static int slot(String server) {

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A session through the proxy to a [FakeMember].
@@ -28,7 +29,17 @@ final class Client implements AutoCloseable {
 
     /// A session, or null where the proxy had nobody to lead it to.
     static @Nullable Client tryOpen(int port) throws IOException {
+        return tryOpen(new Socket(), port);
+    }
+
+    /// A session from another loopback address, as if from another machine.
+    static Client openFrom(String address, int port) throws IOException {
         var socket = new Socket();
+        socket.bind(new InetSocketAddress(address, 0));
+        return Objects.requireNonNull(tryOpen(socket, port), "no server for " + address);
+    }
+
+    private static @Nullable Client tryOpen(Socket socket, int port) throws IOException {
         socket.setSoTimeout(DEADLINE_MILLIS);
         try {
             socket.connect(

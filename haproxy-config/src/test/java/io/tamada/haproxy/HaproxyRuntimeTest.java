@@ -24,7 +24,9 @@ final class HaproxyRuntimeTest {
                 var three = new FakeMember("three", Role.STANDBY);
                 var elsewhere = new FakeMember("elsewhere", Role.STANDBY)) {
             ProxySlots slots = ProxySlots.of(List.of(one.member(), two.member()), 4);
-            try (var haproxy = new HaproxyProcess(ProxySettings.defaults(), slots);
+            // One client address has to reach every standby here.
+            var settings = ProxySettings.defaults().withReads(ReadBalance.LEAST_CONNECTIONS);
+            try (var haproxy = new HaproxyProcess(settings, slots);
                     var writer = Client.openTo("one", haproxy.writePort());
                     var reader = Client.openTo("two", haproxy.readPort())) {
                 long worker = haproxy.workerPid();

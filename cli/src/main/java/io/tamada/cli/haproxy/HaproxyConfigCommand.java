@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,12 +42,24 @@ import picocli.CommandLine.Spec;
             "  tamada haproxy-config --from http://10.0.0.1:8008 > haproxy.cfg",
             "  tamada haproxy-config --member node1=10.0.0.1:5432,8008 \\",
             "                        --member node2=10.0.0.2:5432,8008",
-            "  tamada haproxy-config --from http://10.0.0.1:8008 --apply"
+            "  tamada haproxy-config --from http://10.0.0.1:8008 --apply",
+            "  tamada haproxy-config --from http://10.0.0.1:8008 --follow"
         })
 public final class HaproxyConfigCommand implements Callable<Integer> {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RUNTIME_TIMEOUT = Duration.ofSeconds(5);
+
+    /// `--check-plain` is accepted because it is part of the line that `tamada setup` prints.
+    private static final Set<String> FOLLOW_OPTIONS =
+            Set.of(
+                    "--follow",
+                    "--from",
+                    "--ca-file",
+                    "--runtime-socket",
+                    "--config-file",
+                    "--reload-command",
+                    "--check-plain");
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -60,8 +73,11 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "URL",
-            description = "Take the members from this member's REST API instead.")
-    private @Nullable URI from;
+            split = ",",
+            description =
+                    "Read the members from this member's REST API. If several URLs are given, the"
+                            + " first one that answers is used.")
+    private List<URI> from = new ArrayList<>();
 
     @Option(
             names = "--bind",
@@ -99,6 +115,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
 
     /// The algorithms by HAProxy's own names, as a user of HAProxy would type them.
     enum Balance {
+        source(ReadBalance.SOURCE),
         roundrobin(ReadBalance.ROUND_ROBIN),
         leastconn(ReadBalance.LEAST_CONNECTIONS);
 
@@ -111,10 +128,13 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
 
     @Option(
             names = "--balance",
-            defaultValue = "leastconn",
+            defaultValue = "source",
             description =
-                    "How reads are spread: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private Balance balance = Balance.leastconn;
+                    "How connections are distributed over the standbys and the poolers:"
+                            + " ${COMPLETION-CANDIDATES}. Query cancellation is reliable only with"
+                            + " source, which keeps each client address on one server. Default:"
+                            + " ${DEFAULT-VALUE}.")
+    private Balance balance = Balance.source;
 
     @Option(
             names = "--slots",
@@ -145,6 +165,30 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                     "Print nothing; change the members of the HAProxy behind --runtime-socket,"
                             + " without a reload.")
     private boolean apply;
+
+    @Option(
+            names = "--follow",
+            description =
+                    "Keep running, and apply every change of the cluster's membership to the HAProxy"
+                            + " behind --runtime-socket and to --config-file. Requires --from. The unit"
+                            + " tamada-haproxy.service runs this mode.")
+    private boolean follow;
+
+    @Option(
+            names = "--config-file",
+            paramLabel = "PATH",
+            description =
+                    "With --follow: the generated HAProxy configuration whose server lines are kept"
+                            + " up to date. Default: /etc/haproxy/haproxy.cfg.")
+    private Path configFile = Path.of("/etc/haproxy/haproxy.cfg");
+
+    @Option(
+            names = "--reload-command",
+            paramLabel = "COMMAND",
+            description =
+                    "With --follow: a shell command that reloads HAProxy. It runs only if the running"
+                            + " HAProxy has too few slots. Default: log a request to reload.")
+    private @Nullable String reloadCommand;
 
     @Option(
             names = "--check-method",
@@ -181,15 +225,23 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (listed.isEmpty() == (from == null)) {
+        if (listed.isEmpty() == from.isEmpty()) {
             throw usage("Give the members, either by --member or by --from.");
+        }
+        from.forEach(this::requireHttp);
+        if (follow) {
+            return follow();
+        }
+        for (String option : List.of("--config-file", "--reload-command")) {
+            if (command().getParseResult().hasMatchedOption(option)) {
+                throw usage(option + " requires --follow.");
+            }
         }
         List<ProxyMember> members = listed;
         boolean tls = checkTls;
-        if (from != null) {
-            requireHttp(from);
+        if (!from.isEmpty()) {
             try {
-                ClusterDocument cluster = read(from);
+                ClusterDocument cluster = readFirst();
                 members = proxied(cluster);
                 tls = tls || cluster.members().stream().anyMatch(ClusterDocument.Member::overTls);
             } catch (IOException unreadable) {
@@ -197,7 +249,9 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                 return CommandLine.ExitCode.SOFTWARE;
             }
             if (members.isEmpty()) {
-                warn(from + ": the cluster has no members to lead to");
+                warn(
+                        from.stream().map(URI::toString).collect(Collectors.joining(", "))
+                                + ": the cluster has no members to lead to");
                 return CommandLine.ExitCode.SOFTWARE;
             }
         }
@@ -206,6 +260,41 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         }
         command().getOut().print(render(members, tls && !checkPlain));
         command().getOut().flush();
+        return CommandLine.ExitCode.OK;
+    }
+
+    /// Returns only if the thread is interrupted.
+    private int follow() {
+        if (from.isEmpty()) {
+            throw usage("--follow requires --from URL instead of --member.");
+        }
+        for (var option : command().getParseResult().matchedOptions()) {
+            if (!FOLLOW_OPTIONS.contains(option.longestName())) {
+                throw usage(
+                        option.longestName()
+                                + " has no effect with --follow, which changes only the server lines"
+                                + " of an existing file. Use the option when you generate the file.");
+            }
+        }
+        ProxyUpdater proxy =
+                new ProxyUpdater(
+                        new HaproxyRuntime(runtimeSocket, RUNTIME_TIMEOUT),
+                        configFile,
+                        reloadCommand);
+        try {
+            proxy.checkFile();
+        } catch (IOException unusable) {
+            throw usage("--config-file: " + unusable.getMessage());
+        }
+        try (ClusterPoller poller = new ClusterPoller(caFile)) {
+            new MembershipFollower(
+                            from, poller, proxy, MembersFile.nextTo(configFile, from), this::warn)
+                    .run();
+        } catch (IOException unusable) {
+            throw usage("--ca-file: " + unusable.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
         return CommandLine.ExitCode.OK;
     }
 
@@ -274,32 +363,27 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         }
     }
 
-    private ClusterDocument read(URI address) throws IOException {
+    private ClusterDocument readFirst() throws IOException {
         try (var source = ClusterSource.trusting(caFile, READ_TIMEOUT)) {
-            return source.read(address);
+            for (URI address : from.subList(0, from.size() - 1)) {
+                try {
+                    return source.read(address);
+                } catch (IOException unreachable) {
+                    warn(unreachable.getMessage());
+                }
+            }
+            return source.read(from.getLast());
         }
     }
 
     private List<ProxyMember> proxied(ClusterDocument cluster) throws IOException {
         var members = new ArrayList<ProxyMember>();
         for (ClusterDocument.Member member : cluster.members()) {
-            if (member.host().isEmpty() || member.apiUrl().isEmpty()) {
-                warn("member " + member.name() + " has no address yet and is left out");
-                continue;
-            }
-            if (!member.restHost().equals(member.host())) {
-                warn(
-                        "member %s: its health will be asked at %s, where its PostgreSQL is, not at %s"
-                                .formatted(member.name(), member.host(), member.restHost()));
-            }
             try {
-                members.add(
-                        new ProxyMember(
-                                member.name(),
-                                member.host(),
-                                member.port(),
-                                member.restPort(),
-                                member.poolerPort()));
+                ProxyMember server = ProxyMembers.of(member, this::warn);
+                if (server != null) {
+                    members.add(server);
+                }
             } catch (IllegalArgumentException wrong) {
                 throw new IOException(message(wrong), wrong);
             }

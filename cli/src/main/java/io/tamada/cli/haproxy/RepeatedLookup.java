@@ -66,8 +66,7 @@ final class RepeatedLookup {
                 for (String domain : machine.searchDomains()) {
                     String full = member.host() + "." + domain;
                     if (machine.servedByDns(full)) {
-                        return new ProxyMember(
-                                member.name(), full, member.postgresPort(), member.restPort());
+                        return member.at(full);
                     }
                 }
             }

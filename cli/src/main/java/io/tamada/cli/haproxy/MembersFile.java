@@ -1,0 +1,79 @@
+package io.tamada.cli.haproxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.haproxy.ProxyMember;
+import io.tamada.postgres.files.DurableFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Stores the last known members, so that `--follow` finds the cluster after a reboot even if all
+/// the machines named by `--from` have been replaced.
+///
+/// @param seeds the value of `--from`. A file written for another value is ignored, because the
+///     operator may have pointed the proxy at another cluster.
+record MembersFile(Path path, String seeds) {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /// @param scope the name of the cluster; empty if it is unknown.
+    record Content(String scope, List<KnownMembers.Entry> members) {
+
+        static final Content EMPTY = new Content("", List.of());
+    }
+
+    static MembersFile nextTo(Path configFile, List<URI> seeds) {
+        return new MembersFile(
+                Path.of(configFile.toAbsolutePath() + ".members"),
+                String.join(",", seeds.stream().map(URI::toString).sorted().toList()));
+    }
+
+    Content read() throws IOException {
+        try {
+            JsonNode root = JSON.readTree(Files.readString(path));
+            if (!root.path("from").asText().equals(seeds)) {
+                return Content.EMPTY;
+            }
+            List<KnownMembers.Entry> members = new ArrayList<>();
+            for (JsonNode member : root.path("members")) {
+                members.add(
+                        new KnownMembers.Entry(
+                                new ProxyMember(
+                                        member.path("name").asText(),
+                                        member.path("address").asText(),
+                                        member.path("port").asInt(),
+                                        member.path("api_port").asInt(),
+                                        member.path("pooler_port").asInt()),
+                                URI.create(member.path("api_url").asText())));
+            }
+            return new Content(root.path("scope").asText(), members);
+        } catch (NoSuchFileException firstStart) {
+            return Content.EMPTY;
+        } catch (IllegalArgumentException damaged) {
+            throw new IOException(damaged.getMessage(), damaged);
+        }
+    }
+
+    void write(Content content) throws IOException {
+        ObjectNode root = JSON.createObjectNode().put("from", seeds).put("scope", content.scope());
+        ArrayNode members = root.putArray("members");
+        for (KnownMembers.Entry entry : content.members()) {
+            ProxyMember server = entry.server();
+            members.addObject()
+                    .put("name", server.name())
+                    .put("address", server.host())
+                    .put("port", server.postgresPort())
+                    .put("api_port", server.restPort())
+                    .put("pooler_port", server.poolerPort())
+                    .put("api_url", entry.api().toString());
+        }
+        boolean _ = DurableFiles.replace(path, root.toPrettyString() + "\n");
+    }
+}

@@ -1,0 +1,32 @@
+package io.tamada.cli.haproxy;
+
+import io.tamada.agent.cluster.ClusterDocument;
+import io.tamada.haproxy.ProxyMember;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the members of `GET /cluster` into servers of HAProxy.
+final class ProxyMembers {
+
+    private ProxyMembers() {}
+
+    /// @return null if the member has not published its addresses yet.
+    /// @throws IllegalArgumentException if HAProxy cannot use the member's name or address.
+    static @Nullable ProxyMember of(ClusterDocument.Member member, Consumer<String> warnings) {
+        if (member.host().isEmpty() || member.apiUrl().isEmpty()) {
+            warnings.accept("member " + member.name() + " has no address yet and is left out");
+            return null;
+        }
+        if (!member.restHost().replaceAll("[\\[\\]]", "").equals(member.host())) {
+            warnings.accept(
+                    "member %s: its health will be asked at %s, where its PostgreSQL is, not at %s"
+                            .formatted(member.name(), member.host(), member.restHost()));
+        }
+        return new ProxyMember(
+                member.name(),
+                member.host(),
+                member.port(),
+                member.restPort(),
+                member.poolerPort());
+    }
+}
