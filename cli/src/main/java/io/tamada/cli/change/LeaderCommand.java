@@ -3,6 +3,7 @@ package io.tamada.cli.change;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
@@ -68,6 +69,7 @@ public abstract class LeaderCommand extends ControlCommand {
                         "Member %s is not the leader of cluster %s".formatted(from, place.scope()));
             }
             String to = candidate(place, "switchover");
+            ProxySurvey.warnAboutCandidate(place.settings(), place.view(), to, this::warn);
             String at = scheduled;
             if (at == null && !force) {
                 at =
@@ -153,6 +155,8 @@ public abstract class LeaderCommand extends ControlCommand {
             asked.remove(wanted);
             asked.addFirst(wanted);
             finish(place, "/failover", Map.of("candidate", to), asked);
+            // The dead leader would delay the survey, so it comes after the failover.
+            ProxySurvey.warnAboutCandidate(place.settings(), place.view(), to, this::warn);
         }
     }
 

@@ -1,18 +1,31 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.haproxy.ProxyCoverage;
+import io.tamada.cli.haproxy.ProxySurvey;
+import io.tamada.core.cluster.ClusterView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a running HAProxy sends writes where the leader is.
+/// Whether the proxies check every member, and whether a running HAProxy sends writes to the
+/// leader.
 final class ProxyChecks {
 
     /// The backend of generated configurations that leads to the primary.
     private static final String WRITES = "primary";
 
     private ProxyChecks() {}
+
+    static void coverage(Diagnosis diagnosis, StoreSettings settings, ClusterView view)
+            throws StoreOptions.Failure {
+        for (ProxyCoverage.Gap gap : ProxySurvey.gaps(settings, view)) {
+            diagnosis.warn("proxy", gap.text(), ProxyCoverage.ADVICE);
+        }
+    }
 
     /// @param statistics what HAProxy says to `show stat`.
     /// @param leader `HOST:PORT` of the leader's server; null when nobody leads.

@@ -1,5 +1,5 @@
-/// The command that prints a proxy's configuration, from a list of members or from a live
-/// cluster.
+/// Generates HAProxy's configuration, keeps an external HAProxy in line with the cluster's members,
+/// and finds members that a proxy does not check.
 @NullMarked
 package io.tamada.cli.haproxy;
 

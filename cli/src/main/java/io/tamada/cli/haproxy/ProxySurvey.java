@@ -1,0 +1,135 @@
+package io.tamada.cli.haproxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.MemberApi;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.Watch;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/// Asks the members which proxies check them, for the warnings of [ProxyCoverage].
+public final class ProxySurvey {
+
+    /// An unreachable member delays a switchover by this time.
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    /// How long a proxy may need to check a member whose agent has just started.
+    private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(3);
+
+    /// The same for a new member, which `tamada-haproxy.service` has to add first.
+    private static final Duration NEW_MEMBER_TIMEOUT = Duration.ofSeconds(8);
+
+    private static final double POLL_INTERVAL_SECONDS = 0.5;
+
+    private ProxySurvey() {}
+
+    /// The gaps that concern any member that can become the leader.
+    public static List<ProxyCoverage.Gap> gaps(StoreSettings settings, ClusterView view)
+            throws StoreOptions.Failure {
+        List<String> possibleLeaders =
+                view.members().stream()
+                        .filter(
+                                member ->
+                                        !member.tags().neverLeads()
+                                                || member.equals(view.leaderMember()))
+                        .map(member -> member.name().value())
+                        .toList();
+        return gaps(settings, view, possibleLeaders, FIRST_CHECK_TIMEOUT);
+    }
+
+    /// Warns about the member that is to become the leader.
+    ///
+    /// @param candidate empty if any eligible member may be chosen.
+    public static void warnAboutCandidate(
+            StoreSettings settings, ClusterView view, String candidate, Consumer<String> warnings)
+            throws StoreOptions.Failure {
+        List<String> candidates =
+                candidate.isEmpty()
+                        ? view.members().stream()
+                                .filter(
+                                        member ->
+                                                !member.tags().neverLeads()
+                                                        && !member.equals(view.leaderMember()))
+                                .map(member -> member.name().value())
+                                .toList()
+                        : List.of(candidate);
+        warn(gaps(settings, view, candidates, Duration.ZERO), warnings);
+    }
+
+    /// Warns at the end of `setup --join`. The node runs by then, so an error is only a warning.
+    ///
+    /// @param file the configuration file of the new member.
+    public static void warnAboutNewMember(Path file, Consumer<String> warnings) {
+        try {
+            StoreOptions store = StoreOptions.of(file, null);
+            StoreSettings settings = store.settings();
+            ClusterView view =
+                    StoreOptions.read(settings, StoreOptions.scope(null, settings)).view();
+            List<String> self = List.of(store.requireAgent().name().value());
+            warn(gaps(settings, view, self, NEW_MEMBER_TIMEOUT), warnings);
+        } catch (StoreOptions.Failure failure) {
+            warnings.accept(
+                    "could not determine whether every proxy checks this node; run tamada doctor: "
+                            + failure.getMessage());
+        }
+    }
+
+    private static void warn(List<ProxyCoverage.Gap> gaps, Consumer<String> warnings) {
+        gaps.forEach(gap -> warnings.accept(gap.text() + "; " + ProxyCoverage.ADVICE));
+    }
+
+    /// @param timeout how long to wait for a gap to close.
+    private static List<ProxyCoverage.Gap> gaps(
+            StoreSettings settings, ClusterView view, List<String> members, Duration timeout)
+            throws StoreOptions.Failure {
+        MemberApi api = new MemberApi(settings, REQUEST_TIMEOUT);
+        long started = System.nanoTime();
+        List<ProxyCoverage.Gap> gaps;
+        do {
+            gaps = coverage(api, view).gaps(members);
+        } while (!gaps.isEmpty()
+                && System.nanoTime() - started < timeout.toNanos()
+                && Watch.slept(POLL_INTERVAL_SECONDS));
+        return gaps;
+    }
+
+    private static ProxyCoverage coverage(MemberApi api, ClusterView view) {
+        ProxyCoverage coverage = new ProxyCoverage();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Member member : view.members()) {
+                if (member.isTamada()) {
+                    threads.execute(() -> add(coverage, api, member));
+                }
+            }
+        }
+        return coverage;
+    }
+
+    private static void add(ProxyCoverage coverage, MemberApi api, Member member) {
+        JsonNode overview = api.get(member, "/ui/overview").json();
+        if (overview != null && overview.path("proxies").isArray()) {
+            String address = address(member);
+            synchronized (coverage) {
+                coverage.add(member.name().value(), address, overview.path("proxies"));
+            }
+        }
+    }
+
+    private static String address(Member member) {
+        try {
+            return InetAddress.getByName(URI.create(member.apiUrl()).getHost()).getHostAddress();
+        } catch (UnknownHostException unknown) {
+            return "";
+        }
+    }
+}
