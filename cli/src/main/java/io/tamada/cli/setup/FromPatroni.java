@@ -13,10 +13,13 @@ import io.tamada.postgres.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a node over from Patroni: its file as it is, and the order in which to swap the services.
@@ -48,15 +51,58 @@ final class FromPatroni {
                     ExitCodes.BAD_CONFIGURATION,
                     source + ": found a directory, expected Patroni's YAML file");
         }
-        PatroniService patroni = PatroniService.of(source);
-        SortedMap<String, String> variables = new TreeMap<>(patroni.variables());
-        if (variables.isEmpty()) {
-            variables.putAll(EnvironmentFile.read(service.environment()));
-        }
+        PatroniService.Machine machine = PatroniService.Machine.local();
+        List<UnixUser> users = possibleUsers(source, machine);
+        PatroniService patroni =
+                PatroniService.of(
+                        source,
+                        users.stream().map(UnixUser::uid).collect(Collectors.toSet()),
+                        machine,
+                        warnings);
+        SortedMap<String, String> variables =
+                PatroniEnvironment.forAgent(
+                        patroni,
+                        EnvironmentFile.read(service.environment()),
+                        users.stream().map(UnixUser::home).toList());
         AgentSettings settings = settings(source, variables);
-        write(source, service, force, settings, patroni.unit(), variables);
+        write(source, service, force, settings, variables);
+        List<String> lost = PatroniEnvironment.notPassedOn(patroni);
+        if (!lost.isEmpty()) {
+            warnings.accept(
+                    "unlike Patroni, Tamada does not pass these variables on to PostgreSQL and to"
+                            + " scripts: "
+                            + String.join(", ", lost)
+                            + ". If archive_command, restore_command or a script needs one of them,"
+                            + " set it in that command or in the tool's own configuration file");
+        }
         service.installUnit(out);
+        UnitSafeguards.install(
+                service,
+                List.of(
+                        settings.postgresql().dataDirectory(),
+                        settings.postgresql().configDirectory()),
+                out);
         showOrder(source, variables, settings, patroni.unit(), service);
+    }
+
+    /// The users that Patroni can run as: the owners of the data and of the file, and the usual
+    /// ones.
+    private static List<UnixUser> possibleUsers(Path source, PatroniService.Machine machine)
+            throws IOException {
+        List<Path> owned = new ArrayList<>(List.of(source, Path.of("/proc/self/stat")));
+        if (SettingsReader.read(source, PatroniService.configured(source, machine).variables())
+                instanceof SettingsResult.Loaded(var settings, var _)) {
+            owned.add(settings.postgresql().dataDirectory());
+        }
+        List<@Nullable UnixUser> users = new ArrayList<>();
+        users.add(UnixUser.byId(0));
+        users.add(UnixUser.byName(USUAL_USER));
+        for (Path path : owned) {
+            if (Files.exists(path)) {
+                users.add(UnixUser.byId((Integer) Files.getAttribute(path, "unix:uid")));
+            }
+        }
+        return users.stream().filter(Objects::nonNull).toList();
     }
 
     private AgentSettings settings(Path source, SortedMap<String, String> variables)
@@ -77,7 +123,6 @@ final class FromPatroni {
             NodeService service,
             boolean force,
             AgentSettings settings,
-            String unit,
             SortedMap<String, String> variables)
             throws IOException, StoreOptions.Failure {
         Path file = service.file();
@@ -105,9 +150,7 @@ final class FromPatroni {
             NodeFile.write(service.environment(), EnvironmentFile.text(variables), user);
             out.accept(
                     service.environment()
-                            + ": what the environment of "
-                            + unit
-                            + " sets, "
+                            + ": the variables of Patroni's environment, "
                             + String.join(", ", variables.keySet()));
         }
         service.runAs(user);
@@ -123,25 +166,36 @@ final class FromPatroni {
             NodeService service,
             AgentSettings settings,
             @Nullable UnixUser user,
-            boolean hasVariables) {
+            boolean hasVariables)
+            throws IOException {
         StringBuilder text = new StringBuilder();
         if (hasVariables) {
             text.append("EnvironmentFile=").append(service.environment()).append('\n');
         }
-        String name = user == null ? USUAL_USER : user.name();
-        if (settings.watchdog().mode() == Mode.REQUIRED) {
-            text.append(
-                    "ExecStartPre=+/bin/chown %s %s%n"
-                            .formatted(name, settings.watchdog().device()));
+        Path device = Path.of(settings.watchdog().device());
+        // Patroni's unit may have prepared the device, and will not do so after the next boot.
+        boolean isInUse =
+                settings.watchdog().mode() != Mode.OFF
+                        && user != null
+                        && Files.exists(device)
+                        && Files.getAttribute(device, "unix:uid").equals(user.uid());
+        if (settings.watchdog().mode() == Mode.REQUIRED || isInUse) {
+            text.append(watchdogSettings(user == null ? USUAL_USER : user.name(), device));
         }
         return text.toString();
+    }
+
+    /// With the prefix `-`, a failure does not keep the agent from running its server as a standby.
+    static String watchdogSettings(String user, Path device) {
+        return "ExecStartPre=-+/sbin/modprobe softdog\nExecStartPre=-+/bin/chown %s %s\n"
+                .formatted(user, UnitSafeguards.quoted(device));
     }
 
     private void showOrder(
             Path source,
             SortedMap<String, String> variables,
             AgentSettings settings,
-            String unit,
+            @Nullable String unit,
             NodeService service)
             throws StoreOptions.Failure {
         if (!(StoreSettings.read(source, null, variables)

@@ -2,95 +2,165 @@ package io.tamada.cli.setup;
 
 import io.tamada.cli.common.Systemctl;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// How this machine runs Patroni on a file.
 ///
-/// @param unit of systemd, without `.service`.
-/// @param variables its `PATRONI_*` variables, which lie over the file.
-record PatroniService(String unit, SortedMap<String, String> variables) {
+/// @param unit of systemd, without `.service`; null if Patroni runs outside a unit of its own.
+/// @param variables Patroni's whole environment.
+record PatroniService(
+        @Nullable String unit, boolean isRunning, SortedMap<String, String> variables) {
 
-    private static final Path PROCESSES = Path.of("/proc");
+    /// One assignment in the property `Environment`, which quotes those with special characters.
+    private static final Pattern ASSIGNMENT = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\S+");
 
-    /// By the process that runs; where none does, as the packages of Debian and Red Hat name their
-    /// units and environment files.
-    static PatroniService of(Path file) throws IOException {
-        return of(file, PROCESSES);
+    /// Reads a property of a unit; empty if it is not set.
+    interface Units {
+        String show(String unit, String property) throws IOException;
     }
 
-    static PatroniService of(Path file, Path processes) throws IOException {
-        String name = String.valueOf(file.getFileName()).replaceFirst("\\.ya?ml$", "");
-        boolean single = name.equals("config") || name.equals("patroni");
-        String usual = single ? "patroni" : "patroni@" + name;
-        Path environment =
-                single
-                        ? file.toAbsolutePath().resolveSibling("../patroni_env.conf").normalize()
-                        : file.resolveSibling("env.conf");
-        Path process = process(file, processes);
+    /// @param processes the directory `/proc`.
+    record Machine(Path processes, Units units) {
+
+        static Machine local() {
+            return new Machine(
+                    Path.of("/proc"), Systemctl.isThere() ? Systemctl::show : (_, _) -> "");
+        }
+    }
+
+    /// Inspects the running process. If there is none, the unit and its environment files are
+    /// assumed to be named as in the packages of Debian and Red Hat.
+    ///
+    /// @param users whose processes can be this Patroni. Any other user could start a process that
+    ///     looks like it, and thereby choose the agent's environment.
+    static PatroniService of(
+            Path file, Set<Integer> users, Machine machine, Consumer<String> warnings)
+            throws IOException {
+        PatroniProcess process = process(file, users, machine, warnings);
         if (process == null) {
-            return new PatroniService(usual, EnvironmentFile.read(environment));
+            return configured(file, machine);
         }
-        String unit = Systemctl.unitOf(process);
-        return new PatroniService(unit == null ? usual : unit, variables(process, environment));
+        String unit = unitOf(process, machine);
+        try {
+            return new PatroniService(unit, true, process.environment());
+        } catch (IOException hidden) {
+            warnings.accept(
+                    ("the environment of Patroni (process %d) cannot be read, so its unit and its"
+                                    + " environment files are used; check that no variable is missing")
+                            .formatted(process.pid()));
+            return new PatroniService(unit, true, declared(file, unit, machine));
+        }
     }
 
-    /// @param file counts where root may not see what other users' processes have, as in
-    ///     containers.
-    private static SortedMap<String, String> variables(Path process, Path file) throws IOException {
-        List<String> all;
-        try {
-            all = words(process.resolve("environ"));
-        } catch (AccessDeniedException hidden) {
-            return EnvironmentFile.read(file);
+    /// What the files of this machine say, whether or not Patroni runs.
+    static PatroniService configured(Path file, Machine machine) throws IOException {
+        String unit = isSingle(file) ? "patroni" : "patroni@" + baseName(file);
+        if (machine.units()
+                .show("patroni", "ExecStart")
+                .contains(" " + file.toAbsolutePath().normalize() + " ")) {
+            unit = "patroni";
         }
-        SortedMap<String, String> variables = new TreeMap<>();
-        for (String one : all) {
-            int equals = one.indexOf('=');
-            if (equals > 0 && one.startsWith("PATRONI_")) {
-                variables.put(one.substring(0, equals), one.substring(equals + 1));
+        return new PatroniService(unit, false, declared(file, unit, machine));
+    }
+
+    private static @Nullable PatroniProcess process(
+            Path file, Set<Integer> users, Machine machine, Consumer<String> warnings)
+            throws IOException {
+        PatroniProcess chosen = null;
+        for (PatroniProcess process : PatroniProcess.running(file, machine.processes())) {
+            if (!users.contains(process.uid())) {
+                warnings.accept(
+                        "ignoring process %d, which looks like Patroni but runs as user %d, who does not own the data directory"
+                                .formatted(process.pid(), process.uid()));
+            } else if (chosen == null) {
+                chosen = process;
+            } else {
+                PatroniProcess other = process;
+                if (unitOf(chosen, machine) == null && unitOf(process, machine) != null) {
+                    other = chosen;
+                    chosen = process;
+                }
+                warnings.accept(
+                        "processes %d and %d both run Patroni on %s; the environment of process %1$d is used"
+                                .formatted(chosen.pid(), other.pid(), file));
             }
+        }
+        return chosen;
+    }
+
+    /// A Patroni that cron, supervisord or an SSH session has started is in that program's unit,
+    /// which the operator must not be told to disable.
+    private static @Nullable String unitOf(PatroniProcess process, Machine machine) {
+        try {
+            String unit = Systemctl.unitOf(process.directory());
+            if (unit == null || unit.contains("patroni")) {
+                return unit;
+            }
+            String main = machine.units().show(unit, "MainPID");
+            if (main.equals(Long.toString(process.pid()))) {
+                return unit;
+            }
+            // The main process may be a wrapper, such as a script or runuser.
+            List<String> line =
+                    PatroniProcess.words(machine.processes().resolve(main).resolve("cmdline"));
+            return main.equals(Long.toString(process.parent()))
+                            && String.join(" ", line).contains("patroni")
+                    ? unit
+                    : null;
+        } catch (IOException unknown) {
+            return null;
+        }
+    }
+
+    /// As in systemd, environment files override the unit's own assignments.
+    private static SortedMap<String, String> declared(
+            Path file, @Nullable String unit, Machine machine) throws IOException {
+        SortedMap<String, String> variables = new TreeMap<>();
+        List<String> files = List.of();
+        if (unit != null) {
+            Matcher assignment = ASSIGNMENT.matcher(machine.units().show(unit, "Environment"));
+            while (assignment.find()) {
+                String text =
+                        assignment.group(1) == null
+                                ? assignment.group()
+                                : assignment.group(1).replaceAll("\\\\([\"\\\\$`])", "$1");
+                int equals = text.indexOf('=');
+                if (equals > 0) {
+                    variables.put(text.substring(0, equals), text.substring(equals + 1));
+                }
+            }
+            files = machine.units().show(unit, "EnvironmentFiles").lines().toList();
+        }
+        for (String line : files) {
+            variables.putAll(
+                    EnvironmentFile.read(
+                            Path.of(line.replaceFirst(" \\(ignore_errors=\\w+\\)$", ""))));
+        }
+        if (files.isEmpty()) {
+            variables.putAll(
+                    EnvironmentFile.read(
+                            isSingle(file)
+                                    ? file.toAbsolutePath()
+                                            .resolveSibling("../patroni_env.conf")
+                                            .normalize()
+                                    : file.resolveSibling("env.conf")));
         }
         return variables;
     }
 
-    /// The directory of a process that was started with `patroni FILE`.
-    private static @Nullable Path process(Path file, Path processes) throws IOException {
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(processes, "[0-9]*")) {
-            for (Path process : all) {
-                if (runs(process, file)) {
-                    return process;
-                }
-            }
-        }
-        return null;
+    private static String baseName(Path file) {
+        return String.valueOf(file.getFileName()).replaceFirst("\\.ya?ml$", "");
     }
 
-    private static boolean runs(Path process, Path file) {
-        try {
-            List<String> line = words(process.resolve("cmdline"));
-            for (int i = 1; i < line.size(); i++) {
-                if (line.get(i - 1).endsWith("patroni")
-                        && Files.isSameFile(process.resolve("cwd").resolve(line.get(i)), file)) {
-                    return true;
-                }
-            }
-        } catch (IOException gone) {
-            // It has ended, or is another user's, who does not run our Patroni.
-        }
-        return false;
-    }
-
-    private static List<String> words(Path file) throws IOException {
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        return new ArrayList<>(List.of(text.split("\0", -1)));
+    private static boolean isSingle(Path file) {
+        return baseName(file).equals("config") || baseName(file).equals("patroni");
     }
 }

@@ -31,8 +31,8 @@ final class SwapOrder {
 
     /// The members in order, and what to type here now.
     ///
-    /// @param patroni the unit of Patroni.
-    String text(String patroni, NodeService tamada) {
+    /// @param patroni the unit of Patroni; null if it has none of its own.
+    String text(@Nullable String patroni, NodeService tamada) {
         StringBuilder text = new StringBuilder("Cluster " + scope + ", in this order:\n");
         int width = members.stream().mapToInt(m -> m.name().value().length()).max().orElse(1);
         for (Member member : members) {
@@ -48,7 +48,7 @@ final class SwapOrder {
         return text.append('\n').append(now(patroni, tamada)).toString();
     }
 
-    private String now(String patroni, NodeService tamada) {
+    private String now(@Nullable String patroni, NodeService tamada) {
         Member here = view.member(self);
         Member next =
                 members.stream().filter(m -> !m.isTamada() && !isSelf(m)).findFirst().orElse(null);
@@ -74,7 +74,7 @@ final class SwapOrder {
                     tamada.command("switchover --leader " + self + " --force"),
                     "clients are interrupted for a moment");
         }
-        if (tamada.unit() == null) {
+        if (tamada.unit() == null || patroni == null) {
             line(text, "stop Patroni, and keep it from coming back", null);
         } else {
             line(text, "systemctl disable --now " + patroni, "PostgreSQL stops with it");
@@ -90,13 +90,13 @@ final class SwapOrder {
         return text + wayBack(patroni, tamada);
     }
 
-    private static String wayBack(String patroni, NodeService tamada) {
+    private static String wayBack(@Nullable String patroni, NodeService tamada) {
         if (tamada.unit() == null) {
             return "";
         }
         StringBuilder text = new StringBuilder("\nThe way back, in the same order of nodes:\n");
         line(text, "systemctl disable --now " + tamada.unit(), null);
-        line(text, "systemctl enable --now " + patroni, null);
+        line(text, patroni == null ? "start Patroni" : "systemctl enable --now " + patroni, null);
         return text.toString();
     }
 
