@@ -5,8 +5,8 @@ Summary: High availability for PostgreSQL
 License: See /usr/share/doc/tamada/copyright
 Requires: glibc >= %{glibc}, libstdc++, openssl, postgresql-server, util-linux, findutils
 # Red Hat itself has no package of etcd; the PostgreSQL project's repository has.
-Recommends: etcd, haproxy
-Suggests: pgbouncer
+Recommends: etcd
+Suggests: haproxy, pgbouncer
 AutoReqProv: no
 
 %description
@@ -37,10 +37,12 @@ if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi
 %files
 %defattr(-,root,root)
 %dir /etc/tamada
+%config(noreplace) /etc/needrestart/conf.d/tamada.conf
 /usr/bin/tamada
 /usr/lib/tamada
 /usr/lib/systemd/system/tamada.service
 /usr/lib/systemd/system/tamada@.service
+/usr/lib/systemd/system/tamada-haproxy.service
 /usr/share/man/man1/tamada.1.gz
 /usr/share/bash-completion/completions/tamada
 /usr/share/zsh/vendor-completions/_tamada

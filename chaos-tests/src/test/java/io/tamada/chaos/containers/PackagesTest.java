@@ -32,6 +32,8 @@ class PackagesTest {
             line = Machines.setUp(machine, line) + " chosen";
         }
         first.await("tamada doctor", ALL_VOTE);
+        assertThat(first.run("systemctl show --property RequiresMountsFor tamada"))
+                .contains("/var/lib/postgresql/tamada/shop");
         assertThat(
                         first.sql(
                                 "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl"))
@@ -69,10 +71,48 @@ class PackagesTest {
         first.await("tamada list", Machines.TWO_STREAM);
         first.await("tamada doctor", "^(OK [^\n]*\n)+$");
 
-        first.run("apt-get -qq purge tamada");
+        assertThat(first.run("apt-get -qq purge tamada")).contains("systemctl unmask postgresql@");
         assertThat(first.run("ls /etc/tamada /var/lib/postgresql/tamada/shop /usr/lib").lines())
                 .contains("tamada.yml", "PG_VERSION")
                 .doesNotContain("postmaster.pid", "tamada");
+    }
+
+    /// The steps of the manual's page on HAProxy.
+    @Test
+    @Thorough
+    void aProxyMachineFollowsTheMembersAcrossAReboot() {
+        List<BareMachine> nodes = machines.boot(2, Machines.USUAL);
+        BareMachine first = nodes.getFirst();
+        BareMachine proxy = machines.boot(3, "haproxy").getLast();
+        List.of(first, nodes.getLast(), proxy).forEach(machine -> machine.install(deb));
+        assertThat(proxy.peek("command -v etcd; ls /usr/lib/postgresql 2>/dev/null")).isEmpty();
+        String join = Machines.setUp(first, "tamada setup");
+        String from =
+                "--from https://%s:8008 --ca-file /etc/haproxy/tamada-ca.pem"
+                        .formatted(first.address());
+        proxy.run(
+                """
+                set -e; echo '%s' >/etc/haproxy/tamada-ca.pem
+                tamada haproxy-config %s --check-plain >/etc/haproxy/haproxy.cfg
+                systemctl restart haproxy
+                """
+                        .formatted(
+                                first.run(
+                                        "cat /var/lib/postgresql/tamada/main.tamada/node/tls/authority.pem"),
+                                from));
+
+        assertThat(nodes.getLast().run(join + " 2>&1")).contains("checks db1, but not db2");
+        proxy.run(
+                "echo 'OPTIONS=\"%s\"' >/etc/default/tamada-haproxy && systemctl enable --now tamada-haproxy"
+                        .formatted(from));
+        proxy.await("cat /etc/haproxy/haproxy.cfg", "# db2");
+        assertThat(first.peek("tamada doctor")).doesNotContain("but not db2");
+
+        proxy.powerOff();
+        proxy.powerOn();
+        proxy.await("systemctl is-active haproxy tamada-haproxy", "^active\nactive");
+        first.run("tamada switchover --force --candidate db2");
+        first.await("pg_isready --host " + proxy.address(), "accepting connections");
     }
 
     private void upgrade(BareMachine machine) {
@@ -124,10 +164,13 @@ class PackagesTest {
 
     @Test
     @Thorough
-    void aptBringsAllThatTheDemoNeeds() {
+    void aptBringsWhatANodeNeedsAndStartsNoOtherService() {
         BareMachine machine = machines.boot(1, "").getFirst();
         machine.copy(deb, "/tamada.deb");
         machine.run("DEBIAN_FRONTEND=noninteractive apt-get -qq install /tamada.deb");
+        assertThat(machine.peek("systemctl is-active etcd haproxy").lines())
+                .containsExactly("inactive", "inactive");
+        machine.run("DEBIAN_FRONTEND=noninteractive apt-get -qq install haproxy");
         assertThat(machine.run("tamada demo --for 5s")).contains("Ready after");
     }
 
@@ -146,6 +189,8 @@ class PackagesTest {
         assertThat(machine.run("rpm --root /own -ql tamada"))
                 .contains(
                         "tamada@.service",
+                        "tamada-haproxy.service",
+                        "needrestart/conf.d/tamada.conf",
                         "tamada.1.gz",
                         "completions/tamada",
                         "tamada-guard",
