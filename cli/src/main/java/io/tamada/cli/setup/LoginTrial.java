@@ -7,24 +7,22 @@ import io.tamada.cli.common.ExitCodes;
 import io.tamada.cli.common.Operator;
 import io.tamada.cli.common.StoreOptions.Failure;
 import io.tamada.core.net.HostPort;
-import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.MemberQuery;
+import io.tamada.postgres.RemoteLogin;
+import io.tamada.postgres.RemoteLogin.Result;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.peer.WebQuestions;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.Properties;
+import java.util.Map;
+import java.util.Set;
 
 /// Logs in to the running cluster as the joining node will.
 ///
 /// @param major the major version of PostgreSQL on this machine; zero if it is unknown.
 record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles obstacles) {
 
-    private static final String INVALID_PASSWORD = "28P01";
-    private static final String INVALID_AUTHORIZATION = "28000";
-    private static final String CONNECTION_EXCEPTION = "08";
     private static final int UNAUTHORIZED = 401;
 
     /// Returns the accounts whose password the cluster rejects.
@@ -78,77 +76,57 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
 
     private boolean serverRejects(HostPort server, Account account, AgentSettings settings)
             throws Failure {
-        try (Connection connection =
-                Sessions.open(
-                        server.host(),
-                        Integer.toString(server.port()),
-                        settings.postgresql().database(),
-                        properties(account, settings))) {
-            int theirs = connection.getMetaData().getDatabaseMajorVersion();
-            if (account == Account.REPLICATION && major != 0 && theirs != major) {
-                throw Questions.wrong(
-                        "--bin-dir",
-                        "PostgreSQL " + major,
-                        "PostgreSQL %d, which the cluster runs".formatted(theirs));
-            }
-            return false;
-        } catch (SQLException failure) {
-            String state = Objects.requireNonNullElse(failure.getSQLState(), "");
-            if (state.equals(INVALID_PASSWORD)) {
+        boolean replicates = account == Account.REPLICATION;
+        switch (RemoteLogin.attempt(
+                server, login(account, settings), replicates, RunningCluster.TIMEOUT)) {
+            case Result.WrongPassword() -> {
                 return true;
             }
-            String found =
-                    "that the role %s cannot log in at %s (%s)"
-                            .formatted(
-                                    account.user(settings),
-                                    server,
-                                    String.valueOf(failure.getMessage()).replace('\n', ' '));
-            boolean isLasting =
-                    state.equals(INVALID_AUTHORIZATION) || state.startsWith(CONNECTION_EXCEPTION);
-            // A standby can run without the superuser's login, which only pg_rewind needs remotely.
-            if (isLasting && account == Account.REPLICATION) {
-                obstacles.report(
-                        Questions.wrong(
-                                "--join",
-                                found,
-                                "a server that accepts replication connections from this machine; check the"
-                                        + " firewall and pg_hba, and restart a server that was taken over"));
-            } else {
-                obstacles.warn("a password was not tested: found " + found);
+            case Result.Accepted(int theirs) -> {
+                if (major != 0 && theirs != major) {
+                    throw Questions.wrong(
+                            "--bin-dir",
+                            "PostgreSQL " + major,
+                            "PostgreSQL %d, which the cluster runs".formatted(theirs));
+                }
             }
-            return false;
+            case Result.Failed(String reason, boolean isTemporary) -> {
+                String found =
+                        "that the role %s cannot log in at %s (%s)"
+                                .formatted(account.user(settings), server, reason);
+                // A standby runs without the superuser's remote login, which only pg_rewind needs.
+                if (isTemporary || !replicates) {
+                    obstacles.warn("a password was not tested: found " + found);
+                } else {
+                    obstacles.report(
+                            Questions.wrong(
+                                    "--join",
+                                    found,
+                                    "a server that accepts replication connections from this machine; check the"
+                                            + " firewall and pg_hba, and restart a server that was taken over"));
+                }
+            }
         }
+        return false;
     }
 
-    private Properties properties(Account account, AgentSettings settings) {
-        Properties properties = new Properties();
-        properties.setProperty("user", account.user(settings));
-        properties.setProperty("password", password(account, settings));
-        properties.setProperty("ApplicationName", "tamada setup");
-        properties.setProperty("preferQueryMode", "simple");
-        properties.setProperty("gssEncMode", "disable");
-        String timeout = Long.toString(RunningCluster.TIMEOUT.toSeconds());
-        properties.setProperty("connectTimeout", timeout);
-        properties.setProperty("socketTimeout", timeout);
-        boolean replicates = account == Account.REPLICATION;
-        var login =
-                replicates
+    private MemberQuery.Login login(Account account, AgentSettings settings) {
+        var configured =
+                account == Account.REPLICATION
                         ? settings.postgresql().replication()
                         : settings.postgresql().superuser();
-        properties.setProperty("sslmode", login.tls().getOrDefault("sslmode", "prefer"));
+        Map<String, String> tls = new HashMap<>(configured.tls());
+        tls.keySet().retainAll(Set.of("sslmode", "sslrootcert"));
         // The node's own copy of the CA certificate does not exist yet.
-        String root = login.tls().get("sslrootcert");
-        if (root != null) {
-            String own =
-                    NodeDirectory.of(settings.postgresql().dataDirectory()).authority().toString();
-            properties.setProperty(
-                    "sslrootcert", root.equals(own) ? ca.files().authority().toString() : root);
-        }
-        if (replicates) {
-            properties.setProperty("replication", "true");
-            properties.setProperty("assumeMinServerVersion", "13");
-        }
-        return properties;
+        tls.replace(
+                "sslrootcert",
+                NodeDirectory.of(settings.postgresql().dataDirectory()).authority().toString(),
+                ca.files().authority().toString());
+        return new MemberQuery.Login(
+                account.user(settings),
+                password(account, settings),
+                settings.postgresql().database(),
+                tls);
     }
 
     private static String password(Account account, AgentSettings settings) {
