@@ -167,6 +167,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
         }
         service.installUnit(out);
         service.runAs(owner);
+        UnitSafeguards.install(service, List.of(plan.data()), out);
     }
 
     private void replace(Existing existing, NodePlan plan) throws IOException {

@@ -4,6 +4,7 @@ import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.OperatorCommand;
 import io.tamada.cli.common.ShellWord;
 import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.postgres.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +88,9 @@ public final class SetupCommand extends OperatorCommand {
                 say("Start it by: " + service.start());
             } else {
                 new FirstStart(service, plan, this::say).run();
+                if (!plan.isFirst()) {
+                    ProxySurvey.warnAboutNewMember(service.file(), this::warn);
+                }
             }
             new ClosingText(plan, node.draft().settings(), service, node.servers())
                     .lines()
