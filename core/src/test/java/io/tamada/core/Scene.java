@@ -1,5 +1,6 @@
 package io.tamada.core;
 
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterStatus;
@@ -97,6 +98,7 @@ public final class Scene {
     private RejoinState rejoinState = RejoinState.NONE;
     private RecoveryProgress recoveryProgress = RecoveryProgress.UNKNOWN;
     private @Nullable Monotonic shutSince;
+    private @Nullable LoginFailure loginFailure;
     private @Nullable MemberName rebuilding;
     private SyncTransition.Doubt syncDoubt = SyncTransition.Doubt.NONE;
     private SynchronousMemory synchronous = SynchronousMemory.FRESH;
@@ -402,6 +404,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene loginFailure(LoginFailure.Remedy remedy, Monotonic since) {
+        loginFailure = new LoginFailure(remedy, "could not open", since);
+        return this;
+    }
+
     public Scene shutSince(Monotonic value) {
         shutSince = value;
         return this;
@@ -455,7 +462,8 @@ public final class Scene {
                         leaderSlots,
                         operation instanceof Operation.Failed(Operation.Kind kind, _, _, _)
                                 && kind == Operation.Kind.PROMOTE,
-                        shutSince),
+                        shutSince,
+                        loginFailure),
                 fencing,
                 knowledge,
                 new StoreWrites(unprovenRenewals, statusWrittenAt, syncDoubt),

@@ -254,7 +254,8 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                 recoveryProgress(),
                 copies.known(),
                 promotions.request().isOf(instance.monitor().postmaster()),
-                instance.monitor().shutSince());
+                instance.monitor().shutSince(),
+                instance.monitor().loginFailure());
     }
 
     private RecoveryProgress recoveryProgress() {

@@ -204,6 +204,11 @@ final class MemberChecks {
                         : published.replicationState();
         if (!state.equals("running") && !state.equals("streaming")) {
             diagnosis.fail(name, "its server is " + state, "tamada events " + name + " tells why");
+        } else if (status.path("tamada").has("login_failure")) {
+            diagnosis.fail(
+                    name,
+                    "every new login fails: " + status.at("/tamada/login_failure").asText(),
+                    "see the PostgreSQL log of this member");
         } else if (!leads && !"streaming".equals(replication) && view.leader() != null) {
             diagnosis.warn(
                     name,

@@ -61,6 +61,12 @@ class DoctorTest {
     }
 
     @Test
+    void aServerThatFailsEveryLoginIsReported() throws Exception {
+        assertThat(checked(said("'login_failure': 'out of memory'")))
+                .contains("FAIL  b: every new login fails: out of memory");
+    }
+
+    @Test
     void aHealthyClusterFailsNowhere() throws Exception {
         MemberChecks checks = new MemberChecks("demo", diagnosis);
         MemberChecks.Said good =

@@ -65,6 +65,10 @@ final class LeaseHolderRules {
         if (storage != null) {
             return storage;
         }
+        Decision logins = LoginFailureRules.leader(seen, leading.view());
+        if (logins != null) {
+            return logins;
+        }
         Monotonic shut = seen.postgres().isPrimary() ? seen.postgres().shutSince() : null;
         return shut == null ? byServer(seen, leading) : whileShut(seen, leading, shut);
     }
@@ -463,7 +467,7 @@ final class LeaseHolderRules {
             // Whoever took over would have the same clients.
             return new Decision(
                     RuleId.LEADER_SERVER_SILENT,
-                    "it lives, and does not let the agent in: too many clients, or a wrong password",
+                    "it is running, but the agent cannot query it: too many clients, a wrong password, or a slow status query",
                     Plans.alive(seen),
                     Plans.loopWait(seen));
         }

@@ -126,6 +126,7 @@ public enum RuleId {
     STANDBY_STUCK("F882", "the standby gets no further: stopping to clone it again"),
     STANDBY_HELD_UP("F883", "the standby gets no further, and nothing may replace its data"),
     STANDBY_GETS_NOTHING("F884", "the standby does not get on: starting it anew"),
+    STANDBY_LOGINS_FAIL("F885", "the standby does not accept new logins: restarting it"),
 
     // K12: replication slots. The turn is the usual one, with this besides.
     SLOT_UNKNOWN("K1210", "dropping a slot that nobody claims"),

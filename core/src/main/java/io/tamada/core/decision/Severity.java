@@ -55,6 +55,7 @@ public enum Severity {
                     STANDBY_STUCK,
                     STANDBY_HELD_UP,
                     STANDBY_GETS_NOTHING,
+                    STANDBY_LOGINS_FAIL,
                     SLOT_OVER_BUDGET,
                     SLOT_LOST,
                     SLOT_LEFT_BEHIND,

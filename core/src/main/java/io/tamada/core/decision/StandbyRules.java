@@ -49,6 +49,10 @@ final class StandbyRules {
         if (ordered != null) {
             return ordered;
         }
+        Decision logins = LoginFailureRules.standby(seen);
+        if (logins != null) {
+            return logins;
+        }
         LeaderSource leader = LeaderSource.of(seen, following);
         return switch (seen.postgres().process()) {
             case ServerProcess.NotAnswering _ ->

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///     follow that at any time, whatever was tried with it since.
 /// @param shutSince since when nobody new gets into the server, though it answers those who are in;
 ///     null while it takes new sessions.
+/// @param loginFailure null unless the server accepts connections and then fails every login.
 public record LocalPostgres(
         DataDirectory directory,
         ServerProcess process,
@@ -18,7 +19,8 @@ public record LocalPostgres(
         RecoveryProgress recoveryProgress,
         LeaderSlots leaderSlots,
         boolean promotionAsked,
-        @Nullable Monotonic shutSince) {
+        @Nullable Monotonic shutSince,
+        @Nullable LoginFailure loginFailure) {
 
     /// Of an instance of which only the last operation tells whether a promotion was asked for.
     public LocalPostgres(
@@ -37,6 +39,7 @@ public record LocalPostgres(
                 leaderSlots,
                 operation instanceof Operation.Failed(Operation.Kind kind, _, _, _)
                         && kind == Operation.Kind.PROMOTE,
+                null,
                 null);
     }
 

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProbeBoard {
 
     /// An answer this old or older says nothing about now. The server is asked every second, and
-    /// may take one and a half to answer: the next one has not come in time. That it does not
-    /// answer is told at once.
+    /// may take one and a half to answer: the next one has not come in time.
     public static final Duration FRESH = Duration.ofSeconds(4);
 
     /// @param status the answer; null when the server did not answer.
@@ -23,6 +22,7 @@ public final class ProbeBoard {
 
     private final AtomicReference<@Nullable Reading> latest = new AtomicReference<>();
 
+    private volatile ClientAccess access = ClientAccess.USUAL;
     private volatile Runnable asker = () -> {};
 
     /// Whoever publishes hears from here on when somebody cannot wait for the next second.
@@ -43,5 +43,13 @@ public final class ProbeBoard {
 
     public @Nullable Reading latest() {
         return latest.get();
+    }
+
+    public void publishAccess(ClientAccess current) {
+        access = current;
+    }
+
+    public ClientAccess access() {
+        return access;
     }
 }

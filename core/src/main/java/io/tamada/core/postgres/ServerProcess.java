@@ -28,7 +28,8 @@ public sealed interface ServerProcess {
     ///
     /// @param since when it was last known otherwise.
     /// @param refuses whether it lives, and only does not let the agent in, because it has too many
-    ///     clients or another password for it.
+    ///     clients or another password for it; or serves clients while the status query is too
+    ///     slow.
     record NotAnswering(Monotonic since, boolean stopping, boolean refuses)
             implements ServerProcess {
 

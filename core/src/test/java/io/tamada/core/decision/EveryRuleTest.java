@@ -1,5 +1,6 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.postgres.LoginFailure;
 import static io.tamada.core.Facts.A;
 import static io.tamada.core.Facts.AT_B;
 import static io.tamada.core.Facts.B;
@@ -330,6 +331,8 @@ class EveryRuleTest {
             case STANDBY_STUCK -> RejoinRulesTest.thirsty(RejoinRulesTest.gone(), 10);
             case STANDBY_HELD_UP ->
                     sceneOf(RuleId.STANDBY_STUCK).config(config().rejoin(false, 0, 300));
+            case STANDBY_LOGINS_FAIL ->
+                    Scene.following().loginFailure(LoginFailure.Remedy.RESTART, ago(5));
             case STANDBY_GETS_NOTHING ->
                     RejoinRulesTest.thirsty(new RecoveryProgress(1, false, false, null), 300);
             case NAME_TAKEN ->

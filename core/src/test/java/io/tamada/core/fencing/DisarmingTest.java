@@ -79,6 +79,7 @@ class DisarmingTest {
                                 RecoveryProgress.UNKNOWN,
                                 LeaderSlots.NONE,
                                 true,
+                                null,
                                 null);
                 assertThat(Disarming.isSafe(asked)).as("%s, %s", since, process).isFalse();
                 assertThat(asked.mayBePrimary()).as("%s, %s", since, process).isTrue();

@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import java.net.SocketTimeoutException;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
@@ -41,6 +42,7 @@ final class LocalProbe {
     private @Nullable Postmaster connectedTo;
     private volatile String complaint = "";
     private Refusal refusal = Refusal.NONE;
+    private boolean timedOut;
 
     LocalProbe(
             PostgresSettings settings,
@@ -64,6 +66,11 @@ final class LocalProbe {
         WRONG_LOGIN
     }
 
+    /// Whether the last attempt ran into the timeout.
+    boolean hasTimedOut() {
+        return timedOut;
+    }
+
     Refusal refusal() {
         return refusal;
     }
@@ -81,6 +88,7 @@ final class LocalProbe {
             connectedTo = running;
         }
         refusal = Refusal.NONE;
+        timedOut = false;
         boolean isKept = connection != null;
         try {
             Connection open = connection;
@@ -104,6 +112,7 @@ final class LocalProbe {
                 // People end sessions that look idle; the server itself may be well.
                 return ask(running, askedAt, wanted, stopping);
             }
+            timedOut = Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class));
             Refusal told = refusal(failure);
             // Behind a lock that hangs, the clients' places fill up too.
             refusal =

@@ -1,5 +1,6 @@
 package io.tamada.postgres.server;
 
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.port.TimeSource;
@@ -48,6 +49,7 @@ public final class ServerMonitor {
     private final ProgressCounter progressCounter;
     private final LocalProbe probe;
     private final NewClientCheck door;
+    private final ClientAccessWatch clients;
     private final PatientFiles files = new PatientFiles();
     private @Nullable PostmasterPid lastFile;
     private final Function<ServerProcess, MemberState> memberState;
@@ -103,6 +105,7 @@ public final class ServerMonitor {
         this.progressCounter = progressCounter;
         this.probe = new LocalProbe(settings, sessions, timelines, applyDelay);
         this.door = new NewClientCheck(time, sessions::localAddress);
+        this.clients = new ClientAccessWatch(new LoginProbe(settings, sessions), time, board, wake);
         this.memberState = memberState;
         this.notAnsweringSince = time.now();
         board.onDemand(this::poke);
@@ -115,6 +118,10 @@ public final class ServerMonitor {
             Thread.ofPlatform().name("orphans").daemon().start(this::endOrphans);
         }
         Thread.ofPlatform().name("postgres-probe").daemon().start(this::run);
+        Thread.ofPlatform()
+                .name("postgres-login")
+                .daemon()
+                .start(() -> clients.run(this::rests, () -> closed));
         Thread.ofPlatform()
                 .name("postgres-door")
                 .daemon()
@@ -178,6 +185,11 @@ public final class ServerMonitor {
         return status == null ? null : door.shutSince();
     }
 
+    /// Why every new login fails; null while logins work.
+    public @Nullable LoginFailure loginFailure() {
+        return board.access().failure();
+    }
+
     /// @param beganNanos when the last look began: answers that take long are not asked for less
     ///     often.
     private void awaitNextLook(long beganNanos) {
@@ -201,6 +213,7 @@ public final class ServerMonitor {
             running = files.look(this::findPostmaster, null);
         }
         ServerStatus answer = null;
+        boolean isReady = false;
         LocalProbe.Refusal refusal = LocalProbe.Refusal.NONE;
         if (running != null && running.isRunning()) {
             PostmasterPid file =
@@ -212,18 +225,25 @@ public final class ServerMonitor {
                 } else if (!stopping && file.status() == PostmasterPid.Status.READY) {
                     answer = probe.ask(running, askedAt, now, () -> stopping);
                     refusal = probe.refusal();
+                    isReady = true;
                 }
             }
         }
+        noteClientAccess(isReady ? running : null, answer, askedAt);
+        boolean isFull = refusal == LocalProbe.Refusal.TOO_MANY_CLIENTS;
+        boolean isOnlySlow = clients.isOnlyStatusSlow();
         // A server that nobody knows as a primary may be one only when it is full.
         refuses =
-                refusal != LocalProbe.Refusal.NONE
-                        && (asPrimary != null
-                                || (refusal == LocalProbe.Refusal.TOO_MANY_CLIENTS && !isStandby));
+                asPrimary == null
+                        ? isFull && !isStandby
+                        : refusal != LocalProbe.Refusal.NONE || isOnlySlow;
         boolean wasShutOut = shutOut;
         shutOut = refusal == LocalProbe.Refusal.WRONG_LOGIN;
         note(running, answer);
-        if (running != null && status == null && !stopping) {
+        if (isStandby && (isFull || isOnlySlow)) {
+            // A standby that serves its clients is not a start that has stalled.
+            progressCounter.rest();
+        } else if (running != null && status == null && !stopping) {
             progressCounter.ofStart(processes.find());
         }
         // What the control file says of a stop decides whether it gets on, and for which
@@ -241,6 +261,22 @@ public final class ServerMonitor {
         if (isNews(before, status) || (shutOut && !wasShutOut)) {
             newsNanos = System.nanoTime();
             wake.run();
+        }
+    }
+
+    /// @param asked null when no server was ready to be asked.
+    private synchronized void noteClientAccess(
+            @Nullable Postmaster asked, @Nullable ServerStatus answer, Monotonic askedAt) {
+        if (asked == null || asked != postmaster || stopping || orphansLeft) {
+            clients.reset();
+        } else if (answer != null) {
+            clients.statusAnswered(answer);
+        } else if (probe.hasTimedOut()) {
+            clients.statusTimedOut(askedAt);
+        } else if (probe.refusal() == LocalProbe.Refusal.TOO_MANY_CLIENTS) {
+            clients.statusFoundServerFull();
+        } else {
+            clients.statusFailed();
         }
     }
 
@@ -284,8 +320,8 @@ public final class ServerMonitor {
                 && known.inRecovery()
                 && shut != null
                 && shut.until(askedAt).compareTo(ProbeBoard.FRESH) > 0) {
-            // New readers have other standbys. There is one primary only, and whoever is in it is
-            // served.
+            // New readers have other standbys. A primary stays healthy until the slower login check
+            // has failed, because a 503 makes the proxy close its sessions.
             known = null;
         }
         board.publish(new ProbeBoard.Reading(known, askedAt, memberState.apply(observe())));
@@ -349,6 +385,7 @@ public final class ServerMonitor {
             notAnsweringSince = time.now();
             crashed = !wasStopping;
             orphansLeft = true;
+            clients.reset();
             processes.postmaster(0);
         }
         if (crashed) {
@@ -421,6 +458,7 @@ public final class ServerMonitor {
     public void stopping() {
         synchronized (this) {
             stopping = true;
+            clients.reset();
             status = null;
             asPrimary = null;
             notAnsweringSince = time.now();

@@ -40,6 +40,10 @@ public final class SessionSettings {
     private static final List<String> USERS_CODE =
             List.of("session_preload_libraries=", "local_preload_libraries=");
 
+    /// Keeps a superuser's session from waiting for the lock of pg_stat_statements, which is held
+    /// while somebody reads that view. A server without the extension accepts the option too.
+    static final String UNTRACKED = " -c pg_stat_statements.track=none";
+
     private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
 
     /// Classes of SQLSTATEs that say something of the connection, the login, the database, or a

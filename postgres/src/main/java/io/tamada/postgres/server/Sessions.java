@@ -45,6 +45,9 @@ public final class Sessions {
 
     public enum Kind {
         ORDINARY,
+        /// An ordinary session that logs in as a client does: with TLS if it is offered, with the
+        /// code that users run at each login, and with the whole timeout for the login.
+        LOGIN_CHECK,
         /// Speaks the replication protocol's commands.
         REPLICATION
     }
@@ -86,6 +89,10 @@ public final class Sessions {
     /// Whether the server's socket file was gone when it was last looked for.
     private volatile boolean isSocketGone;
 
+    /// Whether pg_hba.conf has rejected the usual way for a login check. That way is then not tried
+    /// first, because each rejection is an error in the server log.
+    private volatile boolean checksByOwnDoor;
+
     public Sessions(PostgresSettings settings) {
         this.settings = settings;
     }
@@ -121,6 +128,32 @@ public final class Sessions {
         }
     }
 
+    /// A new session as the superuser, to find out whether logins work.
+    ///
+    /// @param database null for the agent's own.
+    Connection forLoginCheck(Duration timeout, @Nullable String database) throws SQLException {
+        Role role = settings.roles().superuser();
+        try {
+            return local(
+                    checksByOwnDoor ? Door.OWN : Door.USUAL,
+                    role,
+                    Kind.LOGIN_CHECK,
+                    timeout,
+                    database);
+        } catch (SQLException refused) {
+            if (otherDoor(refused, role) != Door.OWN) {
+                throw refused;
+            }
+            checksByOwnDoor = !checksByOwnDoor;
+            return local(
+                    checksByOwnDoor ? Door.OWN : Door.USUAL,
+                    role,
+                    Kind.LOGIN_CHECK,
+                    timeout,
+                    database);
+        }
+    }
+
     /// Where to try once more; null where that is of no use.
     private static @Nullable Door otherDoor(SQLException refused, Role role) {
         if (isShutOut(refused)) {
@@ -135,9 +168,13 @@ public final class Sessions {
             Door door, Role role, Kind kind, Duration answerWithin, @Nullable String database)
             throws SQLException {
         Properties properties = properties(role, kind, answerWithin);
-        if (door != Door.USUAL) {
+        if (door != Door.USUAL && kind != Kind.LOGIN_CHECK) {
             int version = SessionSettings.major(settings.dataDirectory());
             properties.setProperty("options", SessionSettings.withoutUsersCode(version));
+        }
+        if (kind != Kind.REPLICATION && role.name().equals(settings.roles().superuser().name())) {
+            properties.setProperty(
+                    "options", properties.getProperty("options") + SessionSettings.UNTRACKED);
         }
         if (door == Door.OWN) {
             properties.setProperty("localSocketAddress", AgentHbaLine.ADDRESS);
@@ -145,7 +182,7 @@ public final class Sessions {
             return open(localAddress(), properties, answerWithin, database);
         }
         // Without encryption first: it is this machine, and TLS costs memory.
-        properties.putIfAbsent("sslmode", "allow");
+        properties.putIfAbsent("sslmode", kind == Kind.LOGIN_CHECK ? "prefer" : "allow");
         LocalAccess access = settings.localAccess();
         if (kind == Kind.REPLICATION ? access.socketForReplication() : access.socket()) {
             String directory = socketDirectory();
@@ -319,7 +356,11 @@ public final class Sessions {
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
         long seconds = Math.max(1, (answerWithin.toMillis() + 999) / 1000);
         properties.setProperty(
-                "socketTimeout", Long.toString(Math.min(seconds, CONNECT_TIMEOUT_SECONDS)));
+                "socketTimeout",
+                Long.toString(
+                        kind == Kind.LOGIN_CHECK
+                                ? seconds
+                                : Math.min(seconds, CONNECT_TIMEOUT_SECONDS)));
         properties.setProperty("preferQueryMode", "simple");
         properties.setProperty("gssEncMode", "disable");
         if (kind == Kind.REPLICATION) {

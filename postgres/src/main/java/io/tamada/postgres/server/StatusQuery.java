@@ -159,6 +159,11 @@ final class StatusQuery {
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
             if (!connection.equals(preparedOn)) {
+                // The agent abandons a session whose query is late. Without a timeout, such
+                // sessions would pile up behind a lock until they fill every connection slot.
+                statement.execute(
+                        "SET statement_timeout = "
+                                + LocalProbe.ANSWER_WITHIN.multipliedBy(2).toMillis());
                 // Planning them takes the server longer than running them.
                 statement.execute(
                         "PREPARE replay AS %s PREPARE server AS %s PREPARE slots AS %s PREPARE standbys AS %s"

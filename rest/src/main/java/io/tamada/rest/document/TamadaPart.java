@@ -61,6 +61,9 @@ final class TamadaPart {
             rung(json, "guard", snapshot.fencing().guard());
             rung(json, "watchdog", snapshot.fencing().watchdog());
             storage(json, snapshot.postgres().storage());
+            if (snapshot.postgres().loginFailure() != null) {
+                json.writeStringField("login_failure", snapshot.postgres().loginFailure().reason());
+            }
             if (snapshot.postgres().status() != null) {
                 SlotDocuments.write(json, snapshot.postgres().status());
             }

@@ -1,5 +1,6 @@
 package io.tamada.rest.health;
 
+import io.tamada.core.postgres.ClientAccess;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param snapshot what the loop knew after its last tick; null before the first.
 /// @param reading the status probe's latest reading; null before the first.
+/// @param access what new clients experience.
 /// @param covered whether the write deadline covers `now`.
 /// @param startedAt when the server began to listen.
 public record HealthFacts(
@@ -25,6 +27,7 @@ public record HealthFacts(
         MemberTags tags,
         @Nullable Snapshot snapshot,
         @Nullable Reading reading,
+        ClientAccess access,
         LeaseCover covered,
         Monotonic now,
         Monotonic startedAt) {
@@ -43,7 +46,7 @@ public record HealthFacts(
     }
 
     public HealthFacts withReading(Reading other) {
-        return new HealthFacts(self, tags, snapshot, other, covered, now, startedAt);
+        return new HealthFacts(self, tags, snapshot, other, access, covered, now, startedAt);
     }
 
     public boolean leads() {
@@ -61,6 +64,23 @@ public record HealthFacts(
     /// PostgreSQL's answer, if it is running and the answer is recent; null otherwise.
     public @Nullable ServerStatus recentStatus() {
         return recentStatus(reading, now);
+    }
+
+    /// The status that health checks go by: a recent answer, or the last one while the server is
+    /// known to serve clients although the agent cannot query it. Null while every login fails.
+    @Nullable ServerStatus statusForClients() {
+        if (access.failure() != null) {
+            return null;
+        }
+        ServerStatus recent = recentStatus();
+        return recent == null ? access.confirmedStatus(now) : recent;
+    }
+
+    /// The verdict when there is no [#statusForClients].
+    HealthVerdict whyNoStatus() {
+        return access.failure() == null
+                ? HealthVerdict.NO_RECENT_ANSWER
+                : HealthVerdict.LOGINS_FAIL;
     }
 
     /// The reading's status, or null when it is too old, or not of a running server.

@@ -63,9 +63,9 @@ public final class HealthRules {
         if (facts.standbyCluster()) {
             return HealthVerdict.STANDBY_CLUSTER;
         }
-        ServerStatus status = facts.recentStatus();
+        ServerStatus status = facts.statusForClients();
         if (status == null) {
-            return HealthVerdict.NO_RECENT_ANSWER;
+            return facts.whyNoStatus();
         }
         if (status.inRecovery()) {
             return HealthVerdict.IN_RECOVERY;
@@ -86,17 +86,17 @@ public final class HealthRules {
         if (!facts.standbyCluster()) {
             return HealthVerdict.NO_STANDBY_CLUSTER;
         }
-        ServerStatus status = facts.recentStatus();
+        ServerStatus status = facts.statusForClients();
         if (status == null) {
-            return HealthVerdict.NO_RECENT_ANSWER;
+            return facts.whyNoStatus();
         }
         return status.inRecovery() ? HealthVerdict.HEALTHY : HealthVerdict.NOT_IN_RECOVERY;
     }
 
     private static HealthVerdict replica(HealthParameters parameters, HealthFacts facts) {
-        ServerStatus status = facts.recentStatus();
+        ServerStatus status = facts.statusForClients();
         if (status == null) {
-            return HealthVerdict.NO_RECENT_ANSWER;
+            return facts.whyNoStatus();
         }
         if (!status.inRecovery() || (facts.leads() && facts.standbyCluster())) {
             return HealthVerdict.NOT_IN_RECOVERY;
@@ -196,8 +196,8 @@ public final class HealthRules {
     /// `/primary`, because a leader whom somebody can replace has handed over by then, and one
     /// whom nobody can replace still serves what can be read.
     private static HealthVerdict health(HealthFacts facts) {
-        if (facts.recentStatus() == null) {
-            return HealthVerdict.NO_RECENT_ANSWER;
+        if (facts.statusForClients() == null) {
+            return facts.whyNoStatus();
         }
         Snapshot snapshot = facts.snapshot();
         if (snapshot != null) {
@@ -236,12 +236,14 @@ public final class HealthRules {
 
     private static HealthVerdict readiness(HealthParameters parameters, HealthFacts facts) {
         if (facts.leads()) {
-            return HealthVerdict.HEALTHY;
+            return facts.access().failure() == null
+                    ? HealthVerdict.HEALTHY
+                    : HealthVerdict.LOGINS_FAIL;
         }
-        ServerStatus status = facts.recentStatus();
+        ServerStatus status = facts.statusForClients();
         Snapshot snapshot = facts.snapshot();
         if (status == null || snapshot == null) {
-            return HealthVerdict.NO_RECENT_ANSWER;
+            return facts.whyNoStatus();
         }
         if (!status.inRecovery()) {
             return HealthVerdict.NOT_IN_RECOVERY;

@@ -279,7 +279,14 @@ public final class ReadApi {
         LeaseCover cover = deadline.covers(now) ? LeaseCover.MAY_WRITE : LeaseCover.MAY_NOT_WRITE;
         return new Moment(
                 new HealthFacts(
-                        header.member(), tags(snapshot), snapshot, reading, cover, now, startedAt),
+                        header.member(),
+                        tags(snapshot),
+                        snapshot,
+                        reading,
+                        probe.access(),
+                        cover,
+                        now,
+                        startedAt),
                 term);
     }
 

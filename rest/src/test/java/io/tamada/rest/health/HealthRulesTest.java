@@ -1,5 +1,7 @@
 package io.tamada.rest.health;
 
+import io.tamada.core.postgres.LoginFailure;
+import io.tamada.core.postgres.ClientAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.SyncState;
@@ -39,6 +41,7 @@ class HealthRulesTest {
                         world.tags,
                         world.snapshots.latest(),
                         world.probe.latest(),
+                        world.probe.access(),
                         world.deadline.covers(world.now)
                                 ? LeaseCover.MAY_WRITE
                                 : LeaseCover.MAY_NOT_WRITE,
@@ -115,6 +118,48 @@ class HealthRulesTest {
         assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.NO_RECENT_ANSWER);
         assertThat(judge(HealthCheck.READ_ONLY)).isEqualTo(HealthVerdict.NO_RECENT_ANSWER);
         assertThat(judge(HealthCheck.READINESS)).isEqualTo(HealthVerdict.NO_RECENT_ANSWER);
+    }
+
+    @Test
+    void aServerOnWhichEveryLoginFailsIsUnhealthyAlthoughItAnswersTheAgent() {
+        world.probe.publishAccess(
+                new ClientAccess(
+                        null, new LoginFailure(LoginFailure.Remedy.NONE, "broken", world.now)));
+        world.primary();
+        for (HealthCheck check :
+                List.of(
+                        HealthCheck.PRIMARY,
+                        HealthCheck.READ_ONLY,
+                        HealthCheck.HEALTH,
+                        HealthCheck.READINESS)) {
+            assertThat(judge(check)).as("%s", check).isEqualTo(HealthVerdict.LOGINS_FAIL);
+        }
+        assertThat(judge(HealthCheck.LEADER)).isEqualTo(HealthVerdict.HEALTHY);
+        world.standby();
+        assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.LOGINS_FAIL);
+        assertThat(judge(HealthCheck.ASYNC)).isEqualTo(HealthVerdict.LOGINS_FAIL);
+    }
+
+    @Test
+    void aServerThatServesClientsIsHealthyWhileTheAgentCannotQueryIt() {
+        world.primary();
+        world.probe.publish(new Reading(null, world.now, MemberState.STARTING));
+        world.probe.publishAccess(
+                new ClientAccess(new ClientAccess.Serving(world.primaryStatus(), world.now), null));
+        assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.HEALTHY);
+        world.pass(Duration.ofSeconds(4));
+        assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.NO_RECENT_ANSWER);
+
+        world.pass(Duration.ofSeconds(30));
+        world.probe.publishAccess(
+                new ClientAccess(new ClientAccess.Serving(world.primaryStatus(), world.now), null));
+        assertThat(judge(HealthCheck.PRIMARY))
+                .as("without a lease")
+                .isEqualTo(HealthVerdict.NOT_LEADER);
+
+        world.probe.publishAccess(
+                new ClientAccess(new ClientAccess.Serving(world.standbyStatus(), world.now), null));
+        assertThat(judge(HealthCheck.REPLICA)).isEqualTo(HealthVerdict.HEALTHY);
     }
 
     @Test

@@ -1,0 +1,65 @@
+package io.tamada.core.decision;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.postgres.LoginFailure;
+import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.StopMode;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The server runs, but every new login fails. These rules only stop the server, cleanly; the usual
+/// rules then start it again or release the leader lock.
+final class LoginFailureRules {
+
+    /// How long logins must have failed before existing sessions are terminated.
+    private static final Duration RESTART_AFTER = Duration.ofSeconds(5);
+
+    private LoginFailureRules() {}
+
+    /// Null when the usual rules apply.
+    static @Nullable Decision leader(Observation seen, ClusterView view) {
+        LoginFailure failure = lasting(seen);
+        if (failure == null) {
+            return null;
+        }
+        return switch (failure.remedy()) {
+            case RESTART -> stop(seen, RuleId.LEADER_SHUT, failure);
+            case FAILOVER ->
+                    Plans.passed(seen, failure.since(), seen.timing().ttl())
+                                    && LeaseHolderRules.canAnyoneTakeOver(seen, view)
+                            ? stop(seen, RuleId.LEADER_SHUT, failure)
+                                    .remembering(new Remember.MadeRoom())
+                            : null;
+            case NONE -> null;
+        };
+    }
+
+    /// Null when the usual rules apply. A restart would resume a replay that the operator has
+    /// paused.
+    static @Nullable Decision standby(Observation seen) {
+        LoginFailure failure = lasting(seen);
+        ServerStatus status = seen.postgres().status();
+        boolean isPaused = status != null && status.replayWait() == ServerStatus.ReplayWait.PAUSE;
+        return failure != null && failure.remedy() == LoginFailure.Remedy.RESTART && !isPaused
+                ? stop(seen, RuleId.STANDBY_LOGINS_FAIL, failure)
+                : null;
+    }
+
+    private static @Nullable LoginFailure lasting(Observation seen) {
+        LoginFailure failure = seen.postgres().loginFailure();
+        return failure != null
+                        && !seen.postgres().isDown()
+                        && Plans.passed(seen, failure.since(), RESTART_AFTER)
+                ? failure
+                : null;
+    }
+
+    private static Decision stop(Observation seen, RuleId rule, LoginFailure failure) {
+        return new Decision(
+                rule,
+                "every login fails with: " + failure.reason(),
+                Plans.alive(seen, Plans.instance(new PostgresCommand.Stop(StopMode.FAST))),
+                Plans.SOON);
+    }
+}

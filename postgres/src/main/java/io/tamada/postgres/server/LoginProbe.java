@@ -1,0 +1,156 @@
+package io.tamada.postgres.server;
+
+import io.tamada.core.postgres.LoginFailure.Remedy;
+import io.tamada.core.wal.Lsn;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.net.SocketTimeoutException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/// Logs in to the local server once, as a new client would. The agent's status session stays open,
+/// so it does not notice when only new logins fail. For one thread.
+final class LoginProbe {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// A failure counts only if it also happens in this database.
+    private static final String SECOND_DATABASE = "template1";
+
+    private static final String TOO_MANY_CONNECTIONS = "53300";
+
+    /// Reads no catalog table and takes no lock that the status query may be waiting for.
+    private static final String ROLE =
+            "SELECT pg_catalog.pg_is_in_recovery(), pg_catalog.pg_last_wal_replay_lsn()";
+
+    /// Whether this session had to leave out preloaded libraries that every other session loads.
+    private static final String LIBRARIES_AFFECT_ALL =
+            """
+            SELECT pg_catalog.current_setting('session_preload_libraries') = ''
+               AND pg_catalog.current_setting('local_preload_libraries') = ''
+               AND EXISTS (SELECT FROM pg_catalog.pg_file_settings
+                            WHERE name ~* '^(session|local)_preload_libraries$' AND setting <> '')
+               AND NOT EXISTS (SELECT FROM pg_catalog.pg_db_role_setting, pg_catalog.unnest(setconfig) one
+                                WHERE one ~* '^(session|local)_preload_libraries=')
+            """;
+
+    /// The source files of PostgreSQL's dynamic shared memory. Unlike the message, they are not
+    /// translated.
+    private static final Set<String> SHARED_MEMORY_SOURCES = Set.of("dsa.c", "dsm.c", "dsm_impl.c");
+
+    sealed interface Result {
+
+        record Works(boolean inRecovery, @Nullable Lsn replayed) implements Result {}
+
+        record Fails(Remedy remedy, String reason) implements Result {}
+
+        /// The server has no free connection slot, which says nothing about logins that are under
+        /// way.
+        record Full() implements Result {}
+
+        /// The attempt failed for a reason that other clients need not share, such as a password.
+        record Inconclusive() implements Result {}
+    }
+
+    private final PostgresSettings settings;
+    private final Sessions sessions;
+
+    /// The database of the last successful login, which need not be the configured one.
+    private @Nullable String database;
+
+    LoginProbe(PostgresSettings settings, Sessions sessions) {
+        this.settings = settings;
+        this.sessions = sessions;
+    }
+
+    Result check() {
+        Result first = attempt(database);
+        if (first instanceof Result.Inconclusive) {
+            database = null;
+        }
+        if (!(first instanceof Result.Fails fails)) {
+            return first;
+        }
+        Result second = attempt(SECOND_DATABASE);
+        return second instanceof Result.Works ? second : withoutUsersCode(fails);
+    }
+
+    /// Whether a full server still gets as far as checking a login. Logins that hang behind a lock
+    /// also fill every slot.
+    boolean isOnlyFull() {
+        return sessions.looksAtLogins(settings.roles().superuser(), TIMEOUT);
+    }
+
+    private Result attempt(@Nullable String name) {
+        try (Connection connection = sessions.forLoginCheck(TIMEOUT, name);
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(ROLE)) {
+            row.next();
+            String replayed = row.getString(2);
+            if (name == null) {
+                database = connection.getCatalog();
+            }
+            return new Result.Works(
+                    row.getBoolean(1), replayed == null ? null : Lsn.parse(replayed));
+        } catch (SQLException failure) {
+            return classify(failure);
+        }
+    }
+
+    /// If the agent gets in without preloaded libraries and login triggers, the server itself is
+    /// sound, and the failure may be limited to one role or database.
+    private Result withoutUsersCode(Result.Fails failure) {
+        try (Connection connection =
+                sessions.local(
+                        settings.roles().superuser(),
+                        Sessions.Kind.ORDINARY,
+                        LocalProbe.ANSWER_WITHIN)) {
+            return "t".equals(Sessions.one(connection, LIBRARIES_AFFECT_ALL))
+                    ? new Result.Fails(Remedy.NONE, failure.reason())
+                    : new Result.Inconclusive();
+        } catch (SQLException alsoFails) {
+            return failure;
+        }
+    }
+
+    static Result classify(SQLException failure) {
+        if (Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class))) {
+            return new Result.Fails(
+                    Remedy.NONE, "no response within " + TIMEOUT.toSeconds() + " s");
+        }
+        String state = Sessions.state(failure);
+        if (state.equals(TOO_MANY_CONNECTIONS)) {
+            return new Result.Full();
+        }
+        ServerErrorMessage error =
+                failure instanceof PSQLException fromServer
+                        ? fromServer.getServerErrorMessage()
+                        : null;
+        if (error == null) {
+            return new Result.Inconclusive();
+        }
+        String reason = String.valueOf(error.getMessage());
+        // Class 53 is "insufficient resources", which a restart would relieve only for a moment.
+        if (state.startsWith("53")) {
+            return new Result.Fails(Remedy.NONE, reason);
+        }
+        if (SHARED_MEMORY_SOURCES.contains(String.valueOf(error.getFile()))) {
+            return new Result.Fails(Remedy.RESTART, reason);
+        }
+        // System errors, corruption, and "insufficient privilege", which for a superuser means a
+        // file.
+        if (state.startsWith("58") || Set.of("XX001", "XX002", "42501").contains(state)) {
+            return new Result.Fails(Remedy.FAILOVER, reason);
+        }
+        return state.startsWith("XX")
+                ? new Result.Fails(Remedy.NONE, reason)
+                : new Result.Inconclusive();
+    }
+}
