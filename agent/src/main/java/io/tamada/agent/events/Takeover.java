@@ -1,5 +1,6 @@
 package io.tamada.agent.events;
 
+import io.tamada.core.decision.TermCauses;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
@@ -54,10 +55,12 @@ record Takeover(
         return next.withAskedOf(leadsOn ? null : askedOf);
     }
 
-    /// The last turn without a leader is the one that has won.
+    /// The last cycle without a leader has won, unless the answer of etcd to an earlier one was
+    /// lost.
     private Takeover raced(Snapshot turn) {
+        RuleId rule = turn.decision().rule();
         return with().vacant(vacant == null ? turn.viewAt() : vacant)
-                .wonBy(turn.decision().rule())
+                .wonBy(TermCauses.explainsStart(rule) ? rule : wonBy)
                 .won(turn.at())
                 .build();
     }

@@ -2,8 +2,6 @@ package io.tamada.agent.journal;
 
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.decision.Decision;
-import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
@@ -64,7 +62,7 @@ public final class LeaderTerms implements AutoCloseable {
     private @Nullable LeaderTerm own;
     private @Nullable LeaderTerm lastOwn;
     private volatile @Nullable Instant strike;
-    private @Nullable Decision lastDecision;
+    private final TermCauseTracker causes = new TermCauseTracker();
     private @Nullable Instant readAt;
 
     public LeaderTerms(MemberName self, PatroniControlStore control) {
@@ -105,11 +103,10 @@ public final class LeaderTerms implements AutoCloseable {
     /// Called by the loop's thread, after each turn.
     public void observed(Snapshot snapshot, Instant at) {
         LeaderKey key = snapshot.view() == null ? null : snapshot.view().leader();
-        Decision decision = snapshot.decision();
         switch (snapshot.lease()) {
             case LeaderLease.Held _ -> {
                 if (key != null) {
-                    leads(key.createRevision(), timeline(snapshot), decision, at);
+                    leads(key.createRevision(), timeline(snapshot), at);
                 }
             }
             case LeaderLease.Unconfirmed _ -> {
@@ -119,9 +116,9 @@ public final class LeaderTerms implements AutoCloseable {
                     LeaderLease.HeldByOther _,
                     LeaderLease.FormerLife _,
                     LeaderLease.Unknown _ ->
-                    ends(reason(decision), at);
+                    ends(causes.end(snapshot, at));
         }
-        lastDecision = decision;
+        causes.observed(snapshot);
         strike(snapshot.lease(), key);
         List<LeaderTerm> seen = known;
         boolean isNew =
@@ -213,12 +210,10 @@ public final class LeaderTerms implements AutoCloseable {
         return snapshot.view() == null ? 0 : snapshot.view().history().current().id();
     }
 
-    /// The turn before has won the key; this one sees it.
-    private void leads(long epoch, int timeline, Decision decision, Instant at) {
+    private void leads(long epoch, int timeline, Instant at) {
         LeaderTerm before = own;
         if (before == null || before.epoch() != epoch) {
-            Decision won = lastDecision == null ? decision : lastDecision;
-            own = new LeaderTerm(self, epoch, timeline, turn(won, at), null);
+            own = new LeaderTerm(self, epoch, timeline, causes.start(at), null);
         } else if (before.timeline() < timeline) {
             own = new LeaderTerm(self, epoch, timeline, before.began(), null);
         }
@@ -227,28 +222,13 @@ public final class LeaderTerms implements AutoCloseable {
         }
     }
 
-    /// What the leader decided last says why it leads no more, unless it noticed nothing.
-    private Decision reason(Decision now) {
-        return lastDecision == null || lastDecision.rule() == RuleId.LEADER_STEADY
-                ? now
-                : lastDecision;
-    }
-
-    private void ends(Decision reason, Instant at) {
+    private void ends(LeaderTerm.@Nullable Turn cause) {
         LeaderTerm term = own;
-        if (term != null) {
+        if (term != null && cause != null) {
             own = null;
-            lastOwn = term.withEnded(turn(reason, at));
+            lastOwn = term.withEnded(cause);
             enqueue(lastOwn);
         }
-    }
-
-    private static LeaderTerm.Turn turn(Decision decision, Instant at) {
-        return new LeaderTerm.Turn(
-                Event.stamp(at),
-                decision.rule().code(),
-                decision.rule().sentence(),
-                Event.clean(decision.because()));
     }
 
     private void enqueue(LeaderTerm term) {
@@ -363,9 +343,7 @@ public final class LeaderTerms implements AutoCloseable {
     /// Says why the term of this agent, which ends, is over.
     @Override
     public void close() {
-        if (own != null && lastDecision != null && lastDecision.rule() != RuleId.LEADER_STEADY) {
-            ends(lastDecision, Instant.now());
-        }
+        ends(causes.endAtExit(Instant.now()));
         synchronized (lock) {
             closing = true;
             lock.notifyAll();

@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.decision.TermCauses;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.core.cluster.LeaderTerm;
@@ -19,7 +20,10 @@ public final class LeaderHistory {
         return StoreOptions.ask(
                         settings, scope, store -> Optional.ofNullable(store.leaderTerms(TIMEOUT)))
                 .orElseThrow(() -> StoreOptions.Failure.ofStore("etcd does not answer"))
-                .all();
+                .all()
+                .stream()
+                .map(TermCauses::withoutUnrelated)
+                .toList();
     }
 
     /// The rule and what made it match, in one line.

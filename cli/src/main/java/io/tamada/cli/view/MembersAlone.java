@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.decision.TermCauses;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.AgentSettings;
@@ -116,7 +117,7 @@ public final class MembersAlone {
                                 term.has("ended") ? turn(term.path("ended")) : null));
             }
         }
-        return terms;
+        return terms.stream().map(TermCauses::withoutUnrelated).toList();
     }
 
     private static LeaderTerm.Turn turn(JsonNode turn) {

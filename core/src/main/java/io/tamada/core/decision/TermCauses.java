@@ -1,0 +1,110 @@
+package io.tamada.core.decision;
+
+import io.tamada.core.cluster.LeaderTerm;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Which decisions can explain the start or the end of a leader's term. A member makes other
+/// decisions at the same time, and those must not be presented as the cause.
+public final class TermCauses {
+
+    /// This stands in place of a rule code if no decision of the member explains what happened.
+    public static final String LEASE = "lease";
+
+    public static final String LEASE_EXPIRED = "the leader lease expired before it was renewed";
+    public static final String KEY_REMOVED = "the leader key was deleted, or its lease was revoked";
+    public static final String LOCK_LOST = "the leader lock was lost; the cause was not recorded";
+    public static final String LOCK_ACQUIRED =
+            "the leader lock was acquired; the deciding rule was not recorded";
+
+    private static final Set<RuleId> STARTS =
+            Set.of(
+                    RuleId.RACE_WON_BY_RIGHT,
+                    RuleId.RACE_PRIMARY_CONTINUES,
+                    RuleId.RACE_CONSENT_ENDS,
+                    RuleId.REQUESTED_TAKES_OVER,
+                    RuleId.BOOTSTRAP_TAKE_LEASE,
+                    RuleId.ADOPT_STOPPED_INSTANCE,
+                    RuleId.PAUSED_PRIMARY_RECLAIMS,
+                    RuleId.LEADER_ADOPTS_FORMER_LIFE);
+
+    /// These rules release the leader lock, or stop the server because the term is ending.
+    private static final Set<RuleId> ENDS =
+            Set.of(
+                    RuleId.STORE_SILENT_DEADLINE_REACHED,
+                    RuleId.STORE_SILENT_PRIMARY_WITHOUT_LEASE,
+                    RuleId.PAUSED_LEADER_WITHOUT_PRIMARY,
+                    RuleId.FOREIGN_SYSTEM,
+                    RuleId.LEADER_HANDS_OVER,
+                    RuleId.LEADER_WITHOUT_DATA,
+                    RuleId.LEADER_CANNOT_PROMOTE,
+                    RuleId.LEADER_TOO_LATE,
+                    RuleId.LEADER_UNFENCED_STOPS,
+                    RuleId.LEADER_UNFENCED_HANDS_OVER,
+                    RuleId.LEADER_SHUT,
+                    RuleId.LEADER_STORAGE_FAILS,
+                    RuleId.LEADER_STORAGE_STOP_HANGS,
+                    RuleId.LEADER_STORAGE_HANDS_OVER,
+                    RuleId.SYNC_SERVER_DIED,
+                    RuleId.LEADER_KEY_DOUBTED,
+                    RuleId.SHUTDOWN_STOPS_SERVER,
+                    RuleId.SHUTDOWN_STOP_HANGS,
+                    RuleId.SHUTDOWN_HANDS_OVER,
+                    RuleId.SHUTDOWN_IN_PAUSE,
+                    RuleId.SWITCHOVER_HANDS_OVER);
+
+    private TermCauses() {}
+
+    public static boolean explainsStart(RuleId rule) {
+        return STARTS.contains(rule);
+    }
+
+    public static boolean explainsEnd(RuleId rule) {
+        return ENDS.contains(rule);
+    }
+
+    /// Whether the leader stepped down on request, or because its agent was shut down.
+    public static boolean isPlanned(LeaderTerm.Turn end) {
+        return end.rule().equals(RuleId.SWITCHOVER_HANDS_OVER.code())
+                || end.rule().equals(RuleId.SHUTDOWN_HANDS_OVER.code());
+    }
+
+    /// Whether this is the code of a rule by which an agent shuts down and gives up its lock.
+    public static boolean isShutdown(String code) {
+        return Stream.of(
+                        RuleId.SHUTDOWN_STOPS_SERVER,
+                        RuleId.SHUTDOWN_STOP_HANGS,
+                        RuleId.SHUTDOWN_HANDS_OVER)
+                .anyMatch(rule -> rule.code().equals(code));
+    }
+
+    /// Earlier releases stored the most recent decision as the cause, whatever it was about. This
+    /// replaces such a cause for display. A rule code of a later release is kept.
+    public static LeaderTerm withoutUnrelated(LeaderTerm term) {
+        LeaderTerm.Turn ended = term.ended();
+        return new LeaderTerm(
+                term.leader(),
+                term.epoch(),
+                term.timeline(),
+                related(term.began(), TermCauses::explainsStart, LOCK_ACQUIRED),
+                ended == null ? null : related(ended, TermCauses::concernsEnd, LOCK_LOST));
+    }
+
+    /// A former leader may have recorded the decision by which it noticed its successor.
+    private static boolean concernsEnd(RuleId rule) {
+        return explainsEnd(rule) || rule == RuleId.DEPOSED_PRIMARY_STOPS;
+    }
+
+    private static LeaderTerm.Turn related(
+            LeaderTerm.Turn turn, Predicate<RuleId> isRelated, String otherwise) {
+        boolean unrelated =
+                turn.rule().isEmpty()
+                        || Stream.of(RuleId.values())
+                                .anyMatch(
+                                        rule ->
+                                                rule.code().equals(turn.rule())
+                                                        && !isRelated.test(rule));
+        return unrelated ? new LeaderTerm.Turn(turn.at(), LEASE, otherwise, "") : turn;
+    }
+}
