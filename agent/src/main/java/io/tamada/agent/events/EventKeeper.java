@@ -1,5 +1,8 @@
 package io.tamada.agent.events;
 
+import java.util.function.LongFunction;
+import io.tamada.core.lease.LeaseState;
+import io.tamada.core.decision.TermCauses;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.Waker;
 import io.tamada.agent.settings.AgentSettings;
@@ -42,6 +45,8 @@ public final class EventKeeper implements AutoCloseable {
 
     private record Turn(Snapshot snapshot, Takeover takeover) {}
 
+    private record Sources(Changes changes, FailoverAnnouncer announcer) {}
+
     private record Command(ClusterEvent event, Instant at) {}
 
     private final Supplier<AgentSettings> settings;
@@ -49,6 +54,7 @@ public final class EventKeeper implements AutoCloseable {
     private final Queue<Command> commands = new ArrayBlockingQueue<>(WAITING_LIMIT);
     private final DroppedEvents dropped = new DroppedEvents();
     private final Deliveries deliveries;
+    private final LongFunction<@Nullable LeaseState> leases;
     private volatile @Nullable Turn turn;
     private volatile @Nullable EventLog log;
     private volatile boolean stale = true;
@@ -57,7 +63,12 @@ public final class EventKeeper implements AutoCloseable {
     private boolean warned;
 
     /// @param onDelivery hears the webhook's name, and whether an attempt has succeeded.
-    public EventKeeper(Supplier<AgentSettings> settings, BiConsumer<String, Boolean> onDelivery) {
+    /// @param leases reads the state of a lease from etcd.
+    public EventKeeper(
+            Supplier<AgentSettings> settings,
+            BiConsumer<String, Boolean> onDelivery,
+            LongFunction<@Nullable LeaseState> leases) {
+        this.leases = leases;
         this.settings = settings;
         this.deliveries =
                 new Deliveries(
@@ -75,8 +86,12 @@ public final class EventKeeper implements AutoCloseable {
 
     /// @param whyGone finds out what has become of a leader whose lease has run out.
     public void start(PatroniControlStore store, UnaryOperator<String> whyGone) {
-        Changes changes = new Changes(new StoredCauses(store), whyGone);
-        Thread.ofPlatform().name("events").daemon().start(() -> work(store, changes));
+        StoredCauses causes = new StoredCauses(store);
+        Sources sources =
+                new Sources(
+                        new Changes(causes, whyGone),
+                        new FailoverAnnouncer(settings.get().name(), causes, leases));
+        Thread.ofPlatform().name("events").daemon().start(() -> work(store, sources));
     }
 
     public EventLog log() {
@@ -123,12 +138,12 @@ public final class EventKeeper implements AutoCloseable {
         waker.wake();
     }
 
-    private void work(PatroniControlStore store, Changes changes) {
+    private void work(PatroniControlStore store, Sources sources) {
         try {
             while (!closed) {
                 Turn now = turn;
                 if (now != null && now.snapshot().storeFailure() == null) {
-                    step(store, changes, now);
+                    step(store, sources, now);
                 }
                 boolean _ = waker.sleep(LONGEST_SLEEP);
             }
@@ -138,10 +153,10 @@ public final class EventKeeper implements AutoCloseable {
     }
 
     /// A thread that dies ends the agent, and events are not worth that.
-    private void step(PatroniControlStore store, Changes changes, Turn now) {
+    private void step(PatroniControlStore store, Sources sources, Turn now) {
         try {
             if (!stale || read(store)) {
-                update(store, changes, now);
+                update(store, sources, now);
             }
         } catch (RuntimeException bug) {
             if (!closed) {
@@ -174,11 +189,13 @@ public final class EventKeeper implements AutoCloseable {
         return true;
     }
 
-    private void update(PatroniControlStore store, Changes changes, Turn now) {
+    private void update(PatroniControlStore store, Sources sources, Turn now) {
         boolean speaks = speaks(now.snapshot().view(), settings.get().name());
-        List<Webhook> hooks = speaks ? settings.get().tamada().webhooks() : List.of();
+        boolean delivers = speaks || sources.announcer().replacesLeader();
+        List<Webhook> hooks = delivers ? settings.get().tamada().webhooks() : List.of();
         deliveries.offer(hooks, log());
         EventLog next = deliveries.recordProgress(log().knowing(hooks));
+        next = sources.announcer().apply(next, now.snapshot(), Instant.now());
         List<Command> waiting = commands.stream().limit(COMMANDS_PER_WRITE).toList();
         for (Command command : waiting) {
             next = next.plus(List.of(command.event()), command.at());
@@ -187,10 +204,14 @@ public final class EventKeeper implements AutoCloseable {
             // Keys that were copied from another etcd bring revisions that mean nothing here.
             Told told = next.told().withRevision(Math.min(next.told().revision(), revision));
             next =
-                    changes.apply(
-                            next.withTold(told), now.snapshot(), now.takeover(), Instant.now());
+                    sources.changes()
+                            .apply(
+                                    next.withTold(told),
+                                    now.snapshot(),
+                                    now.takeover(),
+                                    Instant.now());
         } else {
-            changes.forget();
+            sources.changes().forget();
         }
         if (next.equals(log())) {
             return;
@@ -228,7 +249,7 @@ public final class EventKeeper implements AutoCloseable {
             PatroniControlStore.Terms terms = store.leaderTerms(PATIENCE);
             for (LeaderTerm term : terms == null ? List.<LeaderTerm>of() : terms.all()) {
                 if (term.epoch() == epoch) {
-                    return term.ended();
+                    return TermCauses.withoutUnrelated(term).ended();
                 }
             }
             return null;

@@ -176,7 +176,7 @@ public final class Incidents {
     }
 
     /// After a ttl the others have found out as well, if it is etcd that is gone.
-    private void whoseSilence(Snapshot turn) {
+    void whoseSilence(Snapshot turn) {
         if (turn.storeFailure() == null || turn.view() == null || turn.viewAt() == null) {
             standing.remove(Cause.ETCD_SILENT);
             return;

@@ -1,5 +1,11 @@
 package io.tamada.agent.monitoring;
 
+import java.util.Map;
+import java.time.Duration;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.lease.LeaseState;
+import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.agent.events.EventLog;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -27,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 /// Events, meters and overview of one agent, fed by the turns of its loop.
 public final class AgentMonitoring implements Monitoring {
 
+    private static final Duration LEASE_POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LEASE_MAX_AGE = Duration.ofSeconds(3);
+    private static final Duration ETCD_POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration ETCD_MAX_AGE = Duration.ofSeconds(15);
+
     private final Supplier<AgentSettings> settings;
     private final TimeSource clock;
     private final Supplier<List<LeaderTerm>> terms;
@@ -34,9 +45,13 @@ public final class AgentMonitoring implements Monitoring {
     private final NodePoolers poolers;
     private final LiveMembers live;
     private final LivePoolers livePoolers;
+    private final BackgroundPoll<LeaseState> leasePoll;
+    private final BackgroundPoll<EtcdHealth> etcdPoll;
+    private final PredecessorTracker predecessors = new PredecessorTracker();
     private final Trend trend = new Trend();
     private final Proxies proxies = new Proxies();
     private volatile @Nullable Meters meters;
+    private volatile @Nullable EtcdConnection connection;
     private volatile @Nullable RenderedEvents rendered;
 
     private record RenderedEvents(EventLog log, List<Monitoring.Event> events) {}
@@ -50,10 +65,31 @@ public final class AgentMonitoring implements Monitoring {
         this.settings = settings;
         this.clock = clock;
         this.terms = terms;
-        this.events = new EventKeeper(settings, this::delivered);
+        this.events = new EventKeeper(settings, this::delivered, this::leaseState);
         WebQuestions web = new WebQuestions(SettingsMapping.peers(settings.get()));
-        this.live = new LiveMembers(web, "/patroni");
-        this.livePoolers = new LivePoolers(web);
+        this.live = new LiveMembers(web, "/patroni", clock, BackgroundPoll.NEW_THREAD);
+        this.livePoolers = new LivePoolers(web, clock, BackgroundPoll.NEW_THREAD);
+        this.leasePoll =
+                new BackgroundPoll<>(
+                        clock, BackgroundPoll.NEW_THREAD, LEASE_POLL_INTERVAL, LEASE_MAX_AGE);
+        this.etcdPoll =
+                new BackgroundPoll<>(
+                        clock, BackgroundPoll.NEW_THREAD, ETCD_POLL_INTERVAL, ETCD_MAX_AGE);
+    }
+
+    /// @param etcd a connection other than the HA loop's, which must never be delayed.
+    public void connect(EtcdConnection etcd) {
+        connection = etcd;
+    }
+
+    private @Nullable LeaseState leaseState(long leaseId) {
+        EtcdConnection etcd = connection;
+        return etcd == null ? null : etcd.leaseState(leaseId, EtcdHealth.TIMEOUT);
+    }
+
+    private @Nullable EtcdHealth etcdHealth() {
+        EtcdConnection etcd = connection;
+        return etcd == null ? null : EtcdHealth.check(etcd.cluster(), etcd::unreachable);
     }
 
     public EventKeeper events() {
@@ -64,6 +100,10 @@ public final class AgentMonitoring implements Monitoring {
     public void observed(Snapshot turn) {
         events.observed(turn);
         trend.observed(turn);
+        if (turn.view() != null) {
+            predecessors.observed(
+                    turn.view(), LeaderChange.Evidence.none(System.currentTimeMillis()), turn.at());
+        }
         Meters ready = meters;
         if (ready != null) {
             ready.observed(turn);
@@ -72,7 +112,7 @@ public final class AgentMonitoring implements Monitoring {
             Thread.ofPlatform()
                     .name("meters")
                     .daemon()
-                    .start(() -> meters = new Meters(settings, events, poolers, turn));
+                    .start(() -> meters = new Meters(settings, events, poolers::status, turn));
         }
     }
 
@@ -132,7 +172,15 @@ public final class AgentMonitoring implements Monitoring {
         ClusterView view = Objects.requireNonNull(turn.view());
         ObjectNode all =
                 Objects.requireNonNull(Body.parse(new String(cluster, StandardCharsets.UTF_8)));
-        new Overview(turn, view, events.log(), live.latest(view.members())).addTo(all);
+        Map<String, WebQuestions.Outcome> answers = live.latest(view.members());
+        new Overview(
+                        turn,
+                        events.log(),
+                        answers,
+                        evidence(view, answers, now),
+                        etcdPoll.latest(this::etcdHealth),
+                        predecessors.primaryIsNew(now))
+                .addTo(all);
         all.put("time", Instant.now().toString())
                 .put(
                         "age_ms",
@@ -151,5 +199,19 @@ public final class AgentMonitoring implements Monitoring {
         }
         trend.write(all.putArray("trend"), now);
         return all.toString();
+    }
+
+    private LeaderChange.Evidence evidence(
+            ClusterView view, Map<String, WebQuestions.Outcome> answers, Monotonic now) {
+        LeaderKey key = view.leader();
+        LeaderChange.Evidence evidence =
+                Overview.withAnswers(
+                        LeaderChange.Evidence.none(System.currentTimeMillis()), view, answers);
+        if (key != null && evidence.leaderShutsDown()) {
+            predecessors.observedShutdown(key);
+        }
+        return evidence.withLease(
+                        key == null ? null : leasePoll.latest(() -> leaseState(key.leaseId())))
+                .withPredecessor(predecessors.predecessor(view, events.log(), now));
     }
 }

@@ -1,56 +1,49 @@
 package io.tamada.agent.monitoring;
 
+import java.util.concurrent.Executor;
 import io.tamada.core.member.Member;
+import io.tamada.core.port.TimeSource;
 import io.tamada.rest.peer.WebQuestions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
 
-/// What the members say of themselves right now: etcd takes a whole ttl to miss a dead one. They
-/// are asked only while somebody looks, and no more often for ten pages than for one.
+/// Polls the REST API of every member, because etcd takes a whole ttl to notice a dead one.
 final class LiveMembers {
 
-    private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(400);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-    private static final Duration GOOD_FOR = Duration.ofSeconds(5);
-
-    private record Round(long endedNanos, Map<String, WebQuestions.Outcome> answers) {}
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
     private final WebQuestions web;
     private final String path;
-    private final AtomicBoolean asking = new AtomicBoolean();
-    private volatile Round last = new Round(System.nanoTime() - GOOD_FOR.toNanos(), Map.of());
+    private final BackgroundPoll<Map<String, WebQuestions.Outcome>> poll;
 
-    /// @param path what each is asked for.
-    LiveMembers(WebQuestions web, String path) {
+    /// @param path the path that is requested from each member.
+    LiveMembers(WebQuestions web, String path, TimeSource clock, Executor executor) {
         this.web = web;
         this.path = path;
+        this.poll = new BackgroundPoll<>(clock, executor, POLL_INTERVAL, MAX_AGE);
     }
 
     /// The last answers, by name. The next round begins in the background.
     Map<String, WebQuestions.Outcome> latest(List<Member> members) {
-        Round round = last;
-        long age = System.nanoTime() - round.endedNanos();
-        if (age > BETWEEN_ROUNDS.toNanos() && asking.compareAndSet(false, true)) {
-            Thread.ofPlatform().name("overview").daemon().start(() -> ask(members));
-        }
-        return age < GOOD_FOR.toNanos() ? round.answers() : Map.of();
+        return Objects.requireNonNullElse(poll.latest(() -> query(members)), Map.of());
     }
 
-    private void ask(List<Member> members) {
-        List<WebQuestions.Outcome> said =
+    private Map<String, WebQuestions.Outcome> query(List<Member> members) {
+        List<WebQuestions.Outcome> outcomes =
                 web.get(
                         members.stream()
                                 .map(member -> member.apiUrl().replaceFirst("/patroni$", path))
                                 .toList(),
-                        PATIENCE);
+                        TIMEOUT);
         Map<String, WebQuestions.Outcome> answers = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
-            answers.put(members.get(i).name().value(), said.get(i));
+            answers.put(members.get(i).name().value(), outcomes.get(i));
         }
-        last = new Round(System.nanoTime(), answers);
-        asking.set(false);
+        return answers;
     }
 }

@@ -1,5 +1,7 @@
 package io.tamada.agent.monitoring;
 
+import java.util.concurrent.Executor;
+import io.tamada.core.port.TimeSource;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.pooler.PoolStatus;
@@ -17,9 +19,9 @@ final class LivePoolers {
 
     private final Map<PoolerApi.Access, LiveMembers> live = new EnumMap<>(PoolerApi.Access.class);
 
-    LivePoolers(WebQuestions web) {
+    LivePoolers(WebQuestions web, TimeSource clock, Executor executor) {
         for (PoolerApi.Access access : PoolerApi.Access.values()) {
-            live.put(access, new LiveMembers(web, access.path()));
+            live.put(access, new LiveMembers(web, access.path(), clock, executor));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.tamada.agent.monitoring;
 
+import io.tamada.agent.pooler.PoolStatus;
+import io.tamada.rest.PoolerApi;
+import java.util.function.Function;
 import io.micrometer.core.instrument.Tags;
 import java.util.function.Supplier;
 import io.tamada.agent.settings.Webhook;
@@ -10,7 +13,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tamada.agent.events.EventKeeper;
-import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -37,7 +39,7 @@ final class Meters {
     Meters(
             Supplier<AgentSettings> settings,
             EventKeeper events,
-            NodePoolers poolers,
+            Function<PoolerApi.Access, PoolStatus> poolers,
             Snapshot first) {
         this.poolers = new PoolerMeters(registry, poolers);
         this.settings = settings;

@@ -1,9 +1,9 @@
 package io.tamada.agent.monitoring;
 
+import java.util.function.Function;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.pooler.PoolStatus;
 import io.tamada.rest.PoolerApi;
 import java.util.ArrayList;
@@ -25,10 +25,10 @@ final class PoolerMeters {
                     "pgbouncer_stats_total_query_time", "Microseconds spent in queries.",
                     "pgbouncer_stats_avg_query_time", "Microseconds of the average query, lately.");
 
-    private final NodePoolers poolers;
+    private final Function<PoolerApi.Access, PoolStatus> poolers;
     private final Map<String, MultiGauge> gauges = new HashMap<>();
 
-    PoolerMeters(MeterRegistry registry, NodePoolers poolers) {
+    PoolerMeters(MeterRegistry registry, Function<PoolerApi.Access, PoolStatus> poolers) {
         this.poolers = poolers;
         HELP.forEach(
                 (name, help) ->
@@ -40,7 +40,7 @@ final class PoolerMeters {
     void refresh() {
         Map<String, List<MultiGauge.Row<?>>> rows = new HashMap<>();
         for (PoolerApi.Access access : PoolerApi.Access.values()) {
-            PoolStatus status = poolers.status(access);
+            PoolStatus status = poolers.apply(access);
             Tags pooler = Tags.of("pooler", access.word());
             if (status.state() != PoolStatus.State.OFF) {
                 add(rows, "tamada_pooler_up", pooler, status.takesClients() ? 1 : 0);

@@ -1,5 +1,9 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.membership.MembershipRule;
+import io.tamada.core.decision.RuleId;
+import picocli.CommandLine.Option;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.journal.Journal;
 import io.tamada.agent.settings.StoreSettings;
@@ -32,8 +36,17 @@ public final class WhyCommand extends StoreCommand {
             description = "The member that is asked about; default: the whole cluster.")
     private @Nullable String name;
 
+    @Option(
+            names = "--rules",
+            description = "List the codes of all rules and their meanings. No cluster is needed.")
+    private boolean listsRules;
+
     @Override
     public void run(StoreOptions store) throws StoreOptions.Failure {
+        if (listsRules) {
+            print(rules());
+            return;
+        }
         StoreSettings settings = store.settings();
         String scope = StoreOptions.scope(null, settings);
         MemberApi api = new MemberApi(settings);
@@ -41,6 +54,10 @@ public final class WhyCommand extends StoreCommand {
         try {
             StoreOptions.Cluster cluster = StoreOptions.read(settings, scope);
             List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
+            LeaderChange change = LeaderChangeReader.read(settings, scope, cluster.view());
+            if (change != null) {
+                print(ClusterEvents.plain(change.sentence()) + "\n\n");
+            }
             answers.ask(api, cluster.view().members());
             tell(api, new WhyText(scope, cluster.view(), terms, answers.said, answers.silent));
         } catch (StoreOptions.Failure failure) {
@@ -56,6 +73,17 @@ public final class WhyCommand extends StoreCommand {
                             answers.said,
                             answers.silent));
         }
+    }
+
+    static String rules() {
+        StringBuilder text = new StringBuilder();
+        for (RuleId rule : RuleId.values()) {
+            text.append("%-5s  %s\n".formatted(rule.code(), rule.sentence()));
+        }
+        for (MembershipRule rule : MembershipRule.values()) {
+            text.append("%-5s  %s\n".formatted(rule.code(), rule.sentence()));
+        }
+        return text.toString();
     }
 
     private void tell(MemberApi api, WhyText why) throws StoreOptions.Failure {

@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.decision.TermCauses;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.PatroniMember;
@@ -31,7 +32,18 @@ record WhyText(
     private static final Set<String> PROMOTING =
             Set.of(RuleId.RACE_WON_BY_RIGHT.code(), RuleId.REQUESTED_TAKES_OVER.code());
 
-    private static final String RULES = "The rules by their codes: docs/rules.md\n";
+    private static final String RULES =
+            "To list the rules and their codes, run: tamada why --rules\n";
+
+    /// Only in these decisions is `why_not` the reason of the decision itself.
+    private static final Set<String> DECLINING =
+            Set.of(
+                    RuleId.RACE_NOT_OURS.code(),
+                    RuleId.RACE_CONSENTED.code(),
+                    RuleId.RACE_UNFENCED.code(),
+                    RuleId.REQUESTED_AWAITED.code(),
+                    RuleId.RACE_STORE_DOUBTED.code(),
+                    RuleId.LEADER_KEY_DOUBTED.code());
 
     /// @param only the member that is asked about; null for the cluster.
     /// @param causes as [Causes] tells them.
@@ -93,7 +105,7 @@ record WhyText(
         } else {
             text.append(
                     " since %s, on timeline %d.\n".formatted(term.began().at(), timeline(term)));
-            text.append("  It took the lead by ").append(rule(term.began())).append('\n');
+            text.append("  It took the lead").append(cause(term.began())).append('\n');
             promotedAnew(text, term);
         }
         now(text, key.name().value());
@@ -145,12 +157,12 @@ record WhyText(
             return;
         }
         text.append(
-                "\nBefore, %s led from %s, on timeline %d, by %s\n"
+                "\nBefore, %s led from %s, on timeline %d%s\n"
                         .formatted(
                                 before.leader(),
                                 before.began().at(),
                                 before.timeline(),
-                                rule(before.began())));
+                                causeAfterComma(before.began())));
         text.append("  ").append(end(before)).append('\n');
     }
 
@@ -166,19 +178,21 @@ record WhyText(
                         .findFirst()
                         .orElse(null);
         return next != null && Moment.isBefore(next.began().at(), ended.at())
-                ? "That had ended when %s took over at %s; %s noted it at %s, when it came back or looked again, by %s"
+                ? "That had ended when %s took over at %s; %s noted it at %s, when it came back or looked again%s"
                         .formatted(
                                 next.leader(),
                                 next.began().at(),
                                 term.leader(),
                                 ended.at(),
-                                rule(ended))
-                : "That ended at %s by %s".formatted(ended.at(), rule(ended));
+                                causeAfterComma(ended))
+                : "That ended at %s%s".formatted(ended.at(), cause(ended));
     }
 
     /// Promotions of this term besides the one that it began with: each was an outage of writes.
     private void promotedAnew(StringBuilder text, LeaderTerm term) {
-        boolean beganByPromotion = PROMOTING.contains(term.began().rule());
+        boolean beganByPromotion =
+                PROMOTING.contains(term.began().rule())
+                        || term.began().rule().equals(TermCauses.LEASE);
         for (TimelineHistory.Entry entry : view.history().entries()) {
             String at = entry.at();
             if (at == null
@@ -200,8 +214,15 @@ record WhyText(
         }
     }
 
-    private static String rule(LeaderTerm.Turn turn) {
-        return turn.rule() + ": " + LeaderHistory.reason(turn);
+    /// The cause, to be appended to a clause.
+    private static String cause(LeaderTerm.Turn turn) {
+        String rule = turn.rule().equals(TermCauses.LEASE) ? "" : " by " + turn.rule();
+        return rule + ": " + LeaderHistory.reason(turn);
+    }
+
+    /// As [#cause], for a clause that already contains commas.
+    private static String causeAfterComma(LeaderTerm.Turn turn) {
+        return (turn.rule().equals(TermCauses.LEASE) ? "" : ",") + cause(turn);
     }
 
     private void member(StringBuilder text, String name) {
@@ -220,12 +241,12 @@ record WhyText(
         }
         if (last != null) {
             text.append(
-                    "\nIt led %sfrom %s, on timeline %d, by %s\n  %s\n"
+                    "\nIt led %sfrom %s, on timeline %d%s\n  %s\n"
                             .formatted(
                                     leads ? "before, " : "",
                                     last.began().at(),
                                     last.timeline(),
-                                    rule(last.began()),
+                                    causeAfterComma(last.began()),
                                     end(last)));
         }
     }
@@ -245,10 +266,10 @@ record WhyText(
             return "it " + silence(name) + "; who does not answer cannot be elected";
         }
         if (answer.has("why_not")) {
-            return "may not, because: %s [%s]"
-                    .formatted(
-                            answer.path("why_not").asText(),
-                            answer.path("decision").path("rule").asText());
+            String rule = answer.path("decision").path("rule").asText();
+            return "may not, because: "
+                    + answer.path("why_not").asText()
+                    + (DECLINING.contains(rule) ? " [" + rule + "]" : "");
         }
         return "nothing speaks against it";
     }

@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.decision.TermCauses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -65,8 +66,8 @@ class WhyTextTest {
                         "Before, a led from T1, on timeline 2, by E710",
                         "It left no reason why that ended",
                         "  a: it is not among the members",
-                        "  c: may not, because: tag nofailover [F810]\n",
-                        "docs/rules.md");
+                        "  c: may not, because: tag nofailover\n",
+                        "tamada why --rules");
     }
 
     @Test
@@ -155,6 +156,28 @@ class WhyTextTest {
         assertThat(text)
                 .containsOnlyOnce("It was promoted anew")
                 .contains("promoted anew at 2026-03-01T14:59:25.123Z (timeline 3 to 4)");
+    }
+
+    @Test
+    void anUnrelatedDecisionThatAnEarlierReleaseStoredIsNotGivenAsTheCause() {
+        LeaderTerm stored =
+                new LeaderTerm(
+                        new MemberName("a"),
+                        0,
+                        2,
+                        new LeaderTerm.Turn("T1", "S150", "a standby goes on", ""),
+                        new LeaderTerm.Turn("T2", "O320", "an operation is running", "stop"));
+
+        assertThat(why(Sights.view("b", B), TermCauses.withoutUnrelated(stored)))
+                .contains(
+                        "on timeline 2: " + TermCauses.LOCK_ACQUIRED,
+                        "That ended at T2: " + TermCauses.LOCK_LOST)
+                .doesNotContain("S150", "O320", "operation", "standby goes on");
+    }
+
+    @Test
+    void theRulesCanBeListedWithoutTheManual() {
+        assertThat(WhyCommand.rules()).contains("\nE730   no leader", "\nD550   ");
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.Locale;
 
 /// What can happen to a cluster that its operators want to hear of.
 public enum EventKind {
+    FAILOVER_STARTED,
     FAILOVER,
     SWITCHOVER,
     LEADER_CHANGED,
@@ -27,7 +28,7 @@ public enum EventKind {
     public String severity() {
         return switch (this) {
             case LEADER_LOST -> "critical";
-            case FAILOVER, NODE_UNHEALTHY, SYNC_LOST, LAG_DETECTED -> "warning";
+            case FAILOVER_STARTED, FAILOVER, NODE_UNHEALTHY, SYNC_LOST, LAG_DETECTED -> "warning";
             default -> "info";
         };
     }

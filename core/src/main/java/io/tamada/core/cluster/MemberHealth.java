@@ -27,6 +27,25 @@ public final class MemberHealth {
         return shouldStream && !member.saysThatItStreams() ? "it does not stream" : null;
     }
 
+    /// Whether the leader has published a running server that standbys can stream from.
+    public static boolean leaderServes(ClusterView view) {
+        Member leader = view.leaderMember();
+        return leader != null && leader.state() == MemberState.RUNNING && leader.role().isLeading();
+    }
+
+    /// Whether the member is a running standby that should stream and does not.
+    public static boolean isDisconnected(ClusterView view, Member member) {
+        return member.state() == MemberState.RUNNING
+                && !member.equals(view.leaderMember())
+                && !member.tags().noStream()
+                && !member.saysThatItStreams();
+    }
+
+    /// Whether the member does not stream because there is no primary to stream from.
+    public static boolean awaitsLeader(ClusterView view, Member member) {
+        return isDisconnected(view, member) && !leaderServes(view);
+    }
+
     /// Of its replay behind the leader's last published position; zero where that is not known.
     public static long lagBytes(ClusterView view, @Nullable Member member) {
         if (member == null || member.equals(view.leaderMember())) {
@@ -43,6 +62,6 @@ public final class MemberHealth {
         return !member.equals(view.leaderMember())
                 && member.whyNot() == null
                 && !member.tags().neverLeads()
-                && trouble(view, member) == null;
+                && (trouble(view, member) == null || awaitsLeader(view, member));
     }
 }

@@ -1,5 +1,7 @@
 package io.tamada.dcs.grpc;
 
+import org.jspecify.annotations.Nullable;
+import io.tamada.core.lease.LeaseState;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -31,6 +33,7 @@ public final class EtcdConnection implements AutoCloseable {
     private final EndpointSearch search;
     private final ChannelFactory channels;
     private final EtcdKv kv;
+    private final LeaseQuery leases;
     private final GrpcEtcdCluster cluster;
     private final AtomicReference<List<String>> followed = new AtomicReference<>(List.of());
     private final List<EtcdWatch> watches = new ArrayList<>();
@@ -53,6 +56,7 @@ public final class EtcdConnection implements AutoCloseable {
         this.channels = channels;
         Calls calls = new Calls(endpoints, credentials);
         kv = new GrpcEtcdKv(calls);
+        leases = new LeaseQuery(calls);
         cluster = new GrpcEtcdCluster(calls, credentials, channels);
     }
 
@@ -99,6 +103,11 @@ public final class EtcdConnection implements AutoCloseable {
     /// It rises with each election within etcd; zero before the first answer.
     public long raftTerm() {
         return endpoints.term();
+    }
+
+    /// Returns null if etcd does not answer or the lease does not exist.
+    public @Nullable LeaseState leaseState(long leaseId, Duration timeout) {
+        return leases.read(leaseId, timeout);
     }
 
     public EtcdKv kv() {

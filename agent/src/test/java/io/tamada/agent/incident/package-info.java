@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.agent.incident;
+
+import org.jspecify.annotations.NullMarked;

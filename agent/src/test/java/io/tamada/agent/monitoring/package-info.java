@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.agent.monitoring;
+
+import org.jspecify.annotations.NullMarked;
