@@ -1,9 +1,11 @@
 // What an operator can do: when it is possible, what it costs, and the same as a command.
 import { type ClusterEvent, type Config, type Member, type Overview, onMember, type Request } from "./api";
 
+export type Condition = [holds: boolean, ifMet: string, ifNotMet: string];
+
 export interface Action {
   verb: string;
-  conditions: [holds: boolean, text: string][];
+  conditions: Condition[];
   interruption: string;
   command: string[];
   request: Request;
@@ -25,11 +27,33 @@ export function total(event: ClusterEvent): number {
   return Object.values(event.phases).reduce((sum, ms) => sum + ms, 0);
 }
 
-const etcdAnswers = (cluster: Overview): [boolean, string] => [!cluster.tamada.store_failure, "etcd answers"];
-const answers = (member: Member): [boolean, string] => [
-  member.role !== "absent" && member.state !== "no answer",
-  `the agent of ${member.name} answers`,
+const etcdAnswers = (cluster: Overview): Condition => [
+  !cluster.tamada.store_failure,
+  "etcd answers.",
+  "etcd does not answer.",
 ];
+const answers = (member: Member): Condition => [
+  member.role !== "absent" && member.state !== "no answer",
+  `The agent of ${member.name} answers.`,
+  `The agent of ${member.name} does not answer.`,
+];
+const leaderIsStable = (cluster: Overview): Condition => [
+  !cluster.leader_change,
+  "No failover or switchover is in progress.",
+  `A ${cluster.leader_change?.kind} is in progress. Wait until it has finished.`,
+];
+const anotherLeads = (cluster: Overview, member: Member): Condition => [
+  cluster.members.some(({ name, trouble }) => name === cluster.leader && name !== member.name && !trouble),
+  "Another member is the leader and is healthy.",
+  "No other member is a healthy leader.",
+];
+
+/** What happens to clients when the primary is stopped as planned. */
+function primarySessions(cluster: Overview): string {
+  return cluster.poolers
+    ? "Clients of the poolers stay connected, and their new transactions wait. Direct sessions on the leader end."
+    : "Sessions on the leader end.";
+}
 
 function switchover(cluster: Overview, member: Member, events: ClusterEvent[]): Action {
   const leader = cluster.leader ?? "";
@@ -38,13 +62,11 @@ function switchover(cluster: Overview, member: Member, events: ClusterEvent[]): 
     verb: "Switch over",
     conditions: [
       etcdAnswers(cluster),
-      [
-        cluster.members.some(({ name, trouble }) => name === leader && name !== member.name && !trouble),
-        "another member leads, and is well",
-      ],
-      [member.candidate, `${member.name} could take over${member.candidate ? "" : `: ${whyNot(member)}`}`],
+      leaderIsStable(cluster),
+      anotherLeads(cluster, member),
+      [member.candidate, `${member.name} could take over.`, `${member.name} could not take over: ${whyNot(member)}.`],
     ],
-    interruption: `Sessions on the leader end. Nobody can write while it stops, and ${last ? `for ${total(last)} ms after that, as last time` : "until the promotion is done"}.`,
+    interruption: `${primarySessions(cluster)} Writes pause while the leader stops, and ${last ? `for ${total(last)} ms after that, as last time` : "until the promotion is done"}.`,
     command: ["switchover", "--leader", leader, "--candidate", member.name, "--force"],
     request: { method: "POST", path: "/switchover", body: { leader, candidate: member.name } },
   };
@@ -56,7 +78,7 @@ function restart(cluster: Overview, member: Member): Action {
     conditions: [answers(member)],
     interruption:
       member.name === cluster.leader
-        ? "It leads: nobody can write until PostgreSQL is back."
+        ? `${primarySessions(cluster)} Writes pause until PostgreSQL is running again.`
         : `Its sessions end.${member.role === "replica" ? " Writes go on." : " Commits may wait for another standby."}`,
     command: ["restart", cluster.scope, member.name, "--force"],
     request: onMember(member.name, "/restart"),
@@ -76,8 +98,8 @@ function reload(cluster: Overview, member: Member): Action {
 function reinit(cluster: Overview, member: Member): Action {
   return {
     verb: "Reinitialize",
-    conditions: [answers(member), [Boolean(cluster.leader) && cluster.leader !== member.name, "another member leads"]],
-    interruption: "Its data are replaced by a new copy. Until then it serves no reads and cannot take over.",
+    conditions: [answers(member), leaderIsStable(cluster), anotherLeads(cluster, member)],
+    interruption: `All data on ${member.name} is deleted and copied again. Until the copy is complete, ${member.name} serves no reads and cannot take over.`,
     command: ["reinit", cluster.scope, member.name, "--force"],
     request: onMember(member.name, "/reinitialize"),
     confirmation: cluster.scope,
@@ -104,7 +126,11 @@ export function resume(cluster: Overview): Action {
     verb: "Resume",
     conditions: [
       etcdAnswers(cluster),
-      [Boolean(cluster.leader), "a member leads; a primary without an agent would not be fenced"],
+      [
+        Boolean(cluster.leader),
+        "A member is the leader.",
+        "No member is the leader, so a primary without an agent would not be fenced.",
+      ],
     ],
     interruption: "None.",
     command: ["resume"],
@@ -117,8 +143,8 @@ export function configure(cluster: Overview, patch: Config, settings: string[], 
     verb: "Apply",
     conditions: [
       etcdAnswers(cluster),
-      [isValid, "the text is a JSON object"],
-      [settings.length > 0, "something differs"],
+      [isValid, "The text is a JSON object.", "The text is not a JSON object."],
+      [settings.length > 0, "At least one setting has changed.", "No setting has changed."],
     ],
     interruption: "None. A parameter that needs a restart waits for one, and is marked on each member.",
     command: ["edit-config", "--force", ...settings.flatMap((setting) => ["-s", setting])],

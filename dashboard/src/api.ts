@@ -18,6 +18,8 @@ export interface Member {
   upstream?: string;
   lag_bytes?: number;
   trouble?: string;
+  /** Why it is stopped or not streaming through no fault of its own. */
+  waiting?: string;
   why_not?: string;
   doing?: string;
   guard?: string;
@@ -50,7 +52,9 @@ export interface Overview {
   needs_password: boolean;
   last_event: number;
   members: Member[];
+  leader_change?: { kind: "failover" | "switchover" };
   etcd: string[];
+  etcd_state: { health: Health | "info"; sentence: string };
   proxies: { address: string; age_ms: number; haproxy?: { node: string; routes: boolean; sessions: number } }[];
   poolers?: Pooler[];
   trend: [secondsAgo: number, walPerSecond: number, lag: number][];

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { MEMBER_ACTIONS, resume } from "./actions";
 import { type ClusterEvent, type Config, type Login, type Overview, useDocument } from "./api";
 import { ConfigForm, Settings } from "./config";
-import { ActionForm, LoginForm, PauseForm } from "./forms";
+import { ActionForm, LoginForm, LoginPrompt, PauseForm } from "./forms";
 import { Chart, Events, LastChange } from "./history";
 import { Inspect } from "./inspect";
 import { Layers } from "./layers";
@@ -43,6 +43,8 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
   const close = () => setChoice(undefined);
   const pauseOrResume = cluster.pause ? "Resume" : "Pause";
 
+  const loginForm = <LoginForm needsPassword={cluster.needs_password} onLogin={setLogin} />;
+
   function form({ what, member: name }: Choice) {
     const member = cluster.members.find((one) => one.name === name);
     switch (what) {
@@ -63,11 +65,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
       case "Edit configuration":
         return <ConfigForm cluster={cluster} config={config} login={login} />;
       case "Logs and queries":
-        return login ? (
-          <Inspect member={name} login={login} />
-        ) : (
-          <LoginForm needsPassword={cluster.needs_password} onLogin={setLogin} />
-        );
+        return login ? <Inspect member={name} login={login} /> : loginForm;
       default:
         return member ? (
           <ActionForm action={MEMBER_ACTIONS[what](cluster, member, events)} login={login} />
@@ -84,7 +82,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
           {cluster.scope} <span class="quiet">Tamada {cluster.tamada.version}</span>
         </h1>
         <div class="buttons">
-          {!login && <span class="tag">read-only</span>}
+          {!login && <span class="quiet">Not logged in</span>}
           <button type="button" onClick={() => setChoice({ what: pauseOrResume })}>
             {pauseOrResume}
           </button>
@@ -120,7 +118,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
       </main>
       {choice && (
         <Dialog title={choice.member ? `${choice.what}: ${choice.member}` : choice.what} onClose={close}>
-          {form(choice)}
+          <LoginPrompt.Provider value={loginForm}>{form(choice)}</LoginPrompt.Provider>
         </Dialog>
       )}
     </>

@@ -1,9 +1,12 @@
 // The forms inside dialogs.
-import type { ComponentChildren } from "preact";
-import { useRef, useState } from "preact/hooks";
-import { type Action, pause, shellLine } from "./actions";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext, useRef, useState } from "preact/hooks";
+import { type Action, type Condition, pause, shellLine } from "./actions";
 import { type Answer, type Login, type Overview, send } from "./api";
 import { Mark } from "./parts";
+
+/** The login form that an action's dialog shows to a viewer who is not logged in. */
+export const LoginPrompt = createContext<ComponentChildren>(null);
 
 export function ActionForm({
   action,
@@ -16,7 +19,11 @@ export function ActionForm({
 }) {
   const [answer, setAnswer] = useState<Answer | "waiting">();
   const [typed, setTyped] = useState("");
-  const conditions = [...action.conditions, [Boolean(login), "you are logged in"] as const];
+  const loginPrompt = useContext(LoginPrompt);
+  const conditions: Condition[] = [
+    ...action.conditions,
+    [Boolean(login), "You are logged in.", "You are not logged in."],
+  ];
   const possible = conditions.every(([holds]) => holds) && typed === (action.confirmation ?? "");
   async function submit(event: Event) {
     event.preventDefault();
@@ -33,34 +40,42 @@ export function ActionForm({
       </p>
     );
   return (
-    <form onSubmit={submit}>
-      {children}
-      <h3>Conditions</h3>
-      <ul>
-        {conditions.map(([holds, text]) => (
-          <li key={text}>
-            <Mark health={holds ? "good" : "critical"} /> {holds ? text : `Not met: ${text}`}
-          </li>
-        ))}
-      </ul>
-      <h3>Interruption</h3>
-      <p>{action.interruption}</p>
-      <Command line={shellLine(action.command)} />
-      {action.confirmation && (
-        <label>
-          Type the cluster's name, {action.confirmation}
-          <input value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
-        </label>
+    <>
+      <form onSubmit={submit}>
+        {children}
+        <h3>Conditions</h3>
+        <ul>
+          {conditions.map(([holds, ifMet, ifNotMet]) => (
+            <li key={ifMet}>
+              <Mark health={holds ? "good" : "critical"} /> {holds ? ifMet : ifNotMet}
+            </li>
+          ))}
+        </ul>
+        <h3>Interruption</h3>
+        <p>{action.interruption}</p>
+        <Command line={shellLine(action.command)} />
+        {action.confirmation && (
+          <label>
+            Type the cluster's name, {action.confirmation}
+            <input value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
+          </label>
+        )}
+        {answer && (
+          <p role="alert">
+            <Mark health="critical" /> {answer.text}
+          </p>
+        )}
+        <button type="submit" class={action.confirmation ? "primary danger" : "primary"} disabled={!possible}>
+          {action.verb}
+        </button>
+      </form>
+      {!login && (
+        <>
+          <h3>Log in to continue</h3>
+          {loginPrompt}
+        </>
       )}
-      {answer && (
-        <p role="alert">
-          <Mark health="critical" /> {answer.text}
-        </p>
-      )}
-      <button type="submit" class="primary" disabled={!possible}>
-        {action.verb}
-      </button>
-    </form>
+    </>
   );
 }
 

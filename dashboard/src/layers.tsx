@@ -19,7 +19,6 @@ function Route({ address, age_ms, haproxy }: Overview["proxies"][number]) {
 }
 
 export function Layers({ cluster }: { cluster: Overview }) {
-  const failure = cluster.tamada.store_failure;
   const guarded = cluster.members.filter(({ guard }) => guard);
   return (
     <div class="columns narrow">
@@ -35,11 +34,12 @@ export function Layers({ cluster }: { cluster: Overview }) {
       </Card>
       <Card title="etcd">
         <p>
-          <Mark health={failure ? "critical" : "good"} /> {failure ?? `It answers; a lease lasts ${cluster.ttl} s.`}
+          <Mark health={cluster.etcd_state.health} /> {cluster.etcd_state.sentence}
         </p>
         <p class="quiet">
           {(cluster.membership?.nodes.map((node) => `${node.name} ${node.etcd}`) ?? cluster.etcd).join(" · ")}
         </p>
+        <p class="quiet">The leader lease lasts {cluster.ttl} s.</p>
       </Card>
       <Card title="Fencing">
         <ul>

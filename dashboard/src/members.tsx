@@ -1,5 +1,5 @@
 // The members as a tree of who streams from whom.
-import { MEMBER_ACTIONS, whyNot } from "./actions";
+import { type MEMBER_ACTIONS, whyNot } from "./actions";
 import type { Member, Overview } from "./api";
 import { bytes, Mark } from "./parts";
 
@@ -29,8 +29,8 @@ export function Members({ cluster, onChoice }: Props) {
       {[...inOrder(cluster)].map(([member, depth]) => (
         <li key={member.name} aria-label={member.name} style={{ "--depth": Math.max(0, depth - 1) }}>
           {depth > 0 && (
-            <div class={member.trouble ? "edge broken" : "edge"}>
-              {member.trouble ? "no stream" : `lag ${bytes(member.lag_bytes ?? 0)}`}
+            <div class={member.trouble ? "edge broken" : member.waiting ? "edge waiting" : "edge"}>
+              {member.trouble ? "no stream" : member.waiting ? "waiting" : `lag ${bytes(member.lag_bytes ?? 0)}`}
               <small>from {member.upstream}</small>
             </div>
           )}
@@ -41,12 +41,19 @@ export function Members({ cluster, onChoice }: Props) {
   );
 }
 
+function Eligibility({ cluster, member }: { cluster: Overview; member: Member }) {
+  const waiting = member.waiting && `${member.waiting.replace(/^it/, "It")}.`;
+  if (member.name === cluster.leader) return <p>{member.trouble ? `Problem: ${member.trouble}.` : waiting}</p>;
+  if (member.candidate) return <p>{waiting} It could take over now.</p>;
+  // A member that restarts for a switchover is not eligible for a moment, which is no fault.
+  return <p>{waiting && member.state !== "running" ? waiting : `It could not take over: ${whyNot(member)}.`}</p>;
+}
+
 function Row({ cluster, member, onChoice }: Props & { member: Member }) {
   const leads = member.name === cluster.leader;
-  const choices = [
-    ...(leads ? ["Restart", "Reload"] : Object.keys(MEMBER_ACTIONS)),
-    "Logs and queries",
-  ] as MemberChoice[];
+  const choices: MemberChoice[] = leads
+    ? ["Restart", "Reload", "Logs and queries"]
+    : ["Make leader", "Restart", "Reload", "Logs and queries", "Reinitialize"];
   const facts = [
     member.state,
     member.host && `${member.host}:${member.port}`,
@@ -60,15 +67,11 @@ function Row({ cluster, member, onChoice }: Props & { member: Member }) {
     <div class={leads ? "member row leads" : "member row"}>
       <div>
         <h3>
-          <Mark health={member.trouble ? "critical" : "good"} /> {member.name}{" "}
+          <Mark health={member.trouble ? "critical" : member.waiting ? "info" : "good"} /> {member.name}{" "}
           <span class="tag">{member.role.replace("_", " ")}</span>
         </h3>
         <p class="quiet">{facts.filter(Boolean).join(" · ")}</p>
-        {leads ? (
-          member.trouble && <p>Trouble: {member.trouble}.</p>
-        ) : (
-          <p>{member.candidate ? "It could take over now." : `It could not take over: ${whyNot(member)}.`}</p>
-        )}
+        <Eligibility cluster={cluster} member={member} />
         {member.pending_restart && (
           <p>
             <Mark health="warning" /> A restart is pending. {pending.join(", ")}
@@ -81,10 +84,11 @@ function Row({ cluster, member, onChoice }: Props & { member: Member }) {
             <button
               key={what}
               type="button"
+              class={what === "Reinitialize" ? "danger" : undefined}
               aria-label={`${what}: ${member.name}`}
               onClick={() => onChoice(what, member.name)}
             >
-              {what}
+              {what === "Reinitialize" ? "Reinitialize…" : what}
             </button>
           ))}
         </div>

@@ -21,10 +21,9 @@ export function duration(ms: number): string {
 
 export function Time({ at }: { at: string }) {
   const date = new Date(at);
-  const today = date.toDateString() === new Date().toDateString();
   return (
     <time dateTime={at} title={at}>
-      {today ? date.toLocaleTimeString() : date.toLocaleString()}
+      {Number.isNaN(date.getTime()) ? at : date.toLocaleString([], { dateStyle: "medium", timeStyle: "medium" })}
     </time>
   );
 }

@@ -62,12 +62,16 @@ async function switchOver(page: Page): Promise<string> {
   const next = (await page.getByText("node1 leads;").count()) ? "node2" : "node1";
   await page.getByRole("button", { name: `Make leader: ${next}` }).press("Enter");
   assert.ok(await page.getByRole("button", { name: "Switch over" }).isDisabled(), "a viewer may switch over");
-  await press(page, "Close");
-  await press(page, "Log in");
+  await see(page, "You are not logged in.");
+  await see(page, "Clients of the poolers stay connected");
+  await look(page, "logged-out");
   await press(page, "Continue");
-  await press(page, `Make leader: ${next}`);
+  await see(page, "You are logged in.");
   await look(page, "switchover");
+  const announced = see(page, /Switchover in progress/);
   await confirm(page, "Switch over", "Successfully switched over");
+  await announced;
+  assert.match(await page.locator(".events time").first().innerText(), /\d{4}/, "an event has no date");
   await see(page, /^switchover .* by somebody on the dashboard/);
   await see(page, /leads; node., node. could take over/);
   return next;
@@ -112,6 +116,8 @@ async function killLeader(page: Page, leader: string) {
   const ms = Math.round(performance.now() - killed);
   console.log(`the row of a killed node changed after ${ms} ms`);
   assert.ok(ms < 2000);
+  await see(page, /Failover in progress: .* node. or node. takes over/);
+  await page.screenshot({ path: "target/failover.png", fullPage: true });
   await see(page, `${leader} read-write does not answer`);
   await page.getByRole("region", { name: "Last failover" }).getByText("promote").waitFor();
 }
@@ -163,7 +169,7 @@ try {
   await operate(page, leader);
 
   await page.reload();
-  await see(page, "read-only");
+  await see(page, "Not logged in");
   const second = await context.newPage();
   await second.goto(address);
   await see(second, "Last failover");
