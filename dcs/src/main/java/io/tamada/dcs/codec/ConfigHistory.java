@@ -213,7 +213,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
     public static @Nullable ConfigHistory decode(Bytes value) {
         ObjectNode json = Json.parseObject(value);
         String digest = json == null ? null : Json.scalar(json, "digest");
-        if (json == null || digest == null) {
+        if (json == null || (digest == null && !json.path("changes").isArray())) {
             return null;
         }
         List<ConfigChange> changes = new ArrayList<>();
@@ -232,7 +232,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
                                 settings));
             }
         }
-        return new ConfigHistory(changes, digest, Json.scalar(json, "last"));
+        return new ConfigHistory(changes, digest == null ? "" : digest, Json.scalar(json, "last"));
     }
 
     private static @Nullable String text(JsonNode triple, int index) {

@@ -156,4 +156,11 @@ class ConfigHistoryTest {
         assertThat(ConfigHistory.decode(Bytes.utf8("[]"))).isNull();
         assertThat(ConfigHistory.decode(Bytes.utf8("{\"changes\":5}"))).isNull();
     }
+
+    @Test
+    void aHistoryWithoutItsDigestKeepsItsChanges() {
+        assertThat(ConfigHistory.decode(Bytes.utf8("{\"changes\":[{\"by\":\"alice\"}]}")))
+                .isNotNull()
+                .satisfies(history -> assertThat(history.changes()).hasSize(1));
+    }
 }
