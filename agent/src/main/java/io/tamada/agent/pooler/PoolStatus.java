@@ -1,5 +1,7 @@
 package io.tamada.agent.pooler;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -60,10 +62,19 @@ public record PoolStatus(
         return new PoolStatus(state, port, "", trouble, "", List.of(), Map.of());
     }
 
-    /// Null for any other text.
+    /// Returns null if the text has no known `state`. Any other field may be missing, because the
+    /// member that answers may run another release.
     public static @Nullable PoolStatus parse(String json) {
         try {
-            return JSON.readValue(json, PoolStatus.class);
+            JsonNode answer = JSON.readTree(json);
+            ObjectNode fields = JSON.valueToTree(without(State.OFF, 0, ""));
+            answer.forEachEntry(
+                    (name, value) -> {
+                        if (!value.isNull()) {
+                            fields.set(name, value);
+                        }
+                    });
+            return answer.hasNonNull("state") ? JSON.treeToValue(fields, PoolStatus.class) : null;
         } catch (JsonProcessingException other) {
             return null;
         }

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Test;
 /// [LivePoolers] and [LiveMembers] against a member's API.
 class LivePoolersTest {
 
+    /// An answer of another release: some fields are missing, and one is unknown.
     private static final byte[] SERVING =
             """
-            {"state": "serving", "port": 6432, "target": "a", "trouble": "", "version": "", "warnings": [],
+            {"state": "serving", "target": "a", "later": 1,
              "databases": {"app": {"pools_client_active": 2, "pools_client_waiting": 1}}}"""
                     .getBytes(StandardCharsets.UTF_8);
 

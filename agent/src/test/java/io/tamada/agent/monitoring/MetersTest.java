@@ -53,10 +53,7 @@ class MetersTest {
     private static PoolStatus pooler(String state, String databases) {
         return Objects.requireNonNull(
                 PoolStatus.parse(
-                        """
-                        {"state": "%s", "port": 6432, "target": "a", "trouble": "", "version": "",
-                         "warnings": [], "databases": %s}"""
-                                .formatted(state, databases)));
+                        "{\"state\": \"%s\", \"databases\": %s}".formatted(state, databases)));
     }
 
     /// The samples without the labels that all of them have.
