@@ -36,10 +36,8 @@ final class PredecessorTracker {
         LeaderChange change = new LeaderChangeDetector(view, evidence).detect();
         boolean switchover = change != null && change.kind() == LeaderChange.Kind.SWITCHOVER;
         if (key == null) {
-            steppingDown =
-                    view.failover() == null || view.failover().scheduledAt() != null
-                            ? steppingDown || switchover
-                            : switchover;
+            boolean requested = view.failover() != null && view.failover().scheduledAt() == null;
+            steppingDown = switchover || (steppingDown && !requested);
         } else if (lastKey != null && lastKey.createRevision() != key.createRevision()) {
             boolean requested =
                     view.failover() != null
@@ -81,7 +79,7 @@ final class PredecessorTracker {
         }
         ClusterEvent event = log.newest(EventKind.FAILOVER, EventKind.SWITCHOVER);
         boolean planned =
-                event != null && event.episode() == key.createRevision()
+                (event != null && event.episode() == key.createRevision())
                         ? event.hasKind(EventKind.SWITCHOVER)
                         : election.planned();
         return new Predecessor(election.formerLeader(), planned, election.at().until(now));
