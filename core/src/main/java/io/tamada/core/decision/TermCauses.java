@@ -1,6 +1,7 @@
 package io.tamada.core.decision;
 
 import io.tamada.core.cluster.LeaderTerm;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ public final class TermCauses {
             "the leader lock was acquired; the deciding rule was not recorded";
 
     private static final Set<RuleId> STARTS =
-            Set.of(
+            EnumSet.of(
                     RuleId.RACE_WON_BY_RIGHT,
                     RuleId.RACE_PRIMARY_CONTINUES,
                     RuleId.RACE_CONSENT_ENDS,
@@ -31,7 +32,7 @@ public final class TermCauses {
 
     /// These rules release the leader lock, or stop the server because the term is ending.
     private static final Set<RuleId> ENDS =
-            Set.of(
+            EnumSet.of(
                     RuleId.STORE_SILENT_DEADLINE_REACHED,
                     RuleId.STORE_SILENT_PRIMARY_WITHOUT_LEASE,
                     RuleId.PAUSED_LEADER_WITHOUT_PRIMARY,

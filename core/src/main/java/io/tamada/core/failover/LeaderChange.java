@@ -3,6 +3,7 @@ package io.tamada.core.failover;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.lease.LeaseState;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -60,7 +61,7 @@ public record LeaderChange(
             implements LeaderChangeEvidenceBuilder.With {
 
         public static Evidence none(long nowEpochMillis) {
-            return new Evidence(nowEpochMillis, Set.of(), null, false, null);
+            return new Evidence(nowEpochMillis, Collections.emptySortedSet(), null, false, null);
         }
     }
 

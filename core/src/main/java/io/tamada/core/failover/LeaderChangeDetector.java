@@ -18,6 +18,7 @@ import io.tamada.core.member.MemberState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ public final class LeaderChangeDetector {
     public static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Set<MemberState> TRANSITIONAL =
-            Set.of(
+            EnumSet.of(
                     MemberState.RUNNING,
                     MemberState.STOPPING,
                     MemberState.STOPPED,
