@@ -13,29 +13,80 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// PgBouncer's console over its Unix socket, where the user that it runs as needs no password. The
-/// JDBC driver cannot log in there. Each command has a connection of its own.
-record Console(Path socket) {
+/// JDBC driver cannot log in there.
+final class Console {
 
     private static final int PROTOCOL = 3 << 16;
     private static final long PATIENCE_MILLIS = 2_000;
 
+    private final Path socket;
+
+    /// Stays open between questions, because PgBouncer before 1.20 logs each console login.
+    private @Nullable Session session;
+
+    Console(Path socket) {
+        this.socket = socket;
+    }
+
     /// @return the rows, by the names of their columns; NULL is empty.
     /// @throws IOException also with an error of PgBouncer.
-    List<Map<String, String>> ask(String command) throws IOException {
-        return run(command, true);
+    synchronized List<Map<String, String>> ask(String command) throws IOException {
+        try {
+            if (session != null && session.hasEnded()) {
+                close();
+            }
+            Session open = session != null ? session : Session.open(socket);
+            session = open;
+            open.send(command);
+            return answer(open.channel(), open.selector());
+        } catch (IOException failure) {
+            close();
+            throw failed(command, failure);
+        }
     }
 
     /// Awaits no answer: that of PAUSE may never come, and its refusal, or that of RESUME, only
-    /// says that there is nothing to do.
+    /// says that there is nothing to do. The command therefore gets a connection of its own.
     void tell(String command) throws IOException {
-        var _ = run(command, false);
+        try (Session single = Session.open(socket)) {
+            single.send(command);
+        } catch (IOException failure) {
+            throw failed(command, failure);
+        }
     }
 
-    private List<Map<String, String>> run(String command, boolean awaited) throws IOException {
-        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-                Selector selector = Selector.open()) {
+    /// The next question opens a new connection.
+    synchronized void close() {
+        if (session != null) {
+            session.close();
+            session = null;
+        }
+    }
+
+    private IOException failed(String command, IOException failure) {
+        return new IOException(
+                "PgBouncer at %s: %s: %s".formatted(socket, command, failure.getMessage()),
+                failure);
+    }
+
+    private record Session(SocketChannel channel, Selector selector) implements AutoCloseable {
+
+        static Session open(Path socket) throws IOException {
+            Session session =
+                    new Session(SocketChannel.open(StandardProtocolFamily.UNIX), Selector.open());
+            try {
+                session.logIn(socket);
+                return session;
+            } catch (IOException failure) {
+                session.close();
+                throw failure;
+            }
+        }
+
+        private void logIn(Path socket) throws IOException {
             channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
             channel.connect(UnixDomainSocketAddress.of(socket));
             byte[] login =
@@ -47,6 +98,9 @@ record Console(Path socket) {
                             .put(login)
                             .flip());
             var _ = answer(channel, selector);
+        }
+
+        void send(String command) throws IOException {
             byte[] query = (command + "\0").getBytes(StandardCharsets.UTF_8);
             channel.write(
                     ByteBuffer.allocate(5 + query.length)
@@ -54,11 +108,25 @@ record Console(Path socket) {
                             .putInt(4 + query.length)
                             .put(query)
                             .flip());
-            return awaited ? answer(channel, selector) : List.of();
-        } catch (IOException failure) {
-            throw new IOException(
-                    "PgBouncer at %s: %s: %s".formatted(socket, command, failure.getMessage()),
-                    failure);
+        }
+
+        /// Between two commands PgBouncer sends nothing, unless it closes the connection.
+        boolean hasEnded() {
+            try {
+                return channel.read(ByteBuffer.allocate(1)) != 0;
+            } catch (IOException reset) {
+                return true;
+            }
+        }
+
+        @Override
+        public void close() {
+            try (channel;
+                    selector) {
+                // Closes both.
+            } catch (IOException broken) {
+                // The descriptors are released in any case.
+            }
         }
     }
 

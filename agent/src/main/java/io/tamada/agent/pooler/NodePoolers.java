@@ -45,7 +45,7 @@ public final class NodePoolers {
     public NodePoolers(Supplier<AgentSettings> settings, PooledServer server, TimeSource clock) {
         this.directory = server.settings().stateDirectory().resolve("pooler");
         this.clock = clock;
-        this.setup = new PoolerSetup(settings, server);
+        this.setup = new PoolerSetup(settings, server, directory);
         int port = settings.get().tamada().pooler().port();
         for (PoolerApi.Access access : PoolerApi.Access.values()) {
             followers.add(new Follower(access, settings.get().name(), port++, server.sessions()));
@@ -91,6 +91,11 @@ public final class NodePoolers {
 
     void wake() {
         followers.forEach(follower -> follower.waker.wake());
+    }
+
+    /// Returns why pooling cannot be turned on at this node, or null if it can.
+    @Nullable String missingRequirement() {
+        return setup.missingRequirement();
     }
 
     List<Pool> pools() {
@@ -149,14 +154,16 @@ public final class NodePoolers {
                             self,
                             bouncer,
                             clock,
-                            target ->
+                            (target, inspector) ->
                                     new ServerWatch(
                                                     sessions,
                                                     target.server(),
                                                     () -> role,
                                                     target.primary(),
+                                                    inspector,
                                                     waker::wake)
-                                            .start());
+                                            .start(),
+                            waker::wake);
         }
 
         void run() {
@@ -200,7 +207,7 @@ public final class NodePoolers {
                 figures = PoolStatus.figures(bouncer.show("STATS"), bouncer.show("POOLS"));
                 figuresDue = clock.now().plus(AT_REST);
             }
-            return pool.status(config, view.members().size(), figures);
+            return pool.status(config, view.members().size(), setup.warnings(), figures);
         }
 
         private PoolStatus failing(String trouble) {

@@ -6,6 +6,7 @@ import io.tamada.agent.companion.CompanionProgram;
 import io.tamada.agent.companion.LaterSignal;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.files.DurableFiles;
+import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.os.PosixKill;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,6 +14,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +26,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One PgBouncer process: its files, and the commands that it is given.
-final class PgBouncer implements CompanionProgram {
+final class PgBouncer implements CompanionProgram, PoolerProcess {
 
     private static final Duration LOGINS_END = Duration.ofMillis(500);
     private static final Duration STOPS_WITHIN = Duration.ofSeconds(5);
@@ -36,9 +38,15 @@ final class PgBouncer implements CompanionProgram {
     private final Console console;
     private final Companion companion;
     private volatile @Nullable PoolerConfig config;
-    private @Nullable Runnable expiry;
+    private volatile @Nullable Runnable expiry;
     private long expiryNanos;
     private boolean reloadDue;
+    private @Nullable PoolLimits limits;
+
+    /// The values of the limits that the process with `appliedPid` is known to have.
+    private final Map<String, String> applied = new HashMap<>();
+
+    private long appliedPid;
 
     PgBouncer(Path directory, int port) {
         this.directory = directory;
@@ -61,45 +69,70 @@ final class PgBouncer implements CompanionProgram {
         return companion;
     }
 
-    int port() {
+    @Override
+    public int port() {
         return port;
     }
 
-    boolean pointsAt(Upstream server) throws IOException {
+    @Override
+    public boolean isRunning() {
+        return companion.isRunning();
+    }
+
+    @Override
+    public @Nullable String startFailure() {
+        return companion.complaint();
+    }
+
+    @Override
+    public boolean pointsAt(Upstream server) throws IOException {
         String text = DurableFiles.readOrNull(ini);
         return text != null && text.contains(PoolerConfig.pointingAt(server));
     }
 
-    /// Starts it, or lets it read what has changed.
-    void configure(PoolerConfig config, Upstream server, String guard) throws IOException {
-        Files.createDirectories(directory);
-        this.config = config;
-        reloadDue |= DurableFiles.replace(directory.resolve("users.txt"), config.users());
-        reloadDue |= DurableFiles.replace(directory.resolve("hba.conf"), config.hba());
-        reloadDue |=
-                DurableFiles.replace(
-                        ini,
-                        config.ini(
-                                Objects.requireNonNull(directory.getParent()),
-                                port,
-                                server,
-                                guard));
+    @Override
+    public synchronized void configure(PoolerConfig next, PoolRoute route) throws IOException {
+        if (config == null || !config.settings().equals(next.settings())) {
+            limits = PoolLimits.configured(next.settings());
+        }
+        config = next;
+        writeFiles(next, route);
         if (reloadDue && companion.isRunning()) {
             if (expiry == null) {
                 finishLogins();
             }
+            applied.clear();
             var _ = console.ask("RELOAD");
+            applied.putAll(PoolLimits.configured(next.settings()).settings());
+            applyLimits();
         }
         reloadDue = false;
         companion.keepRunning();
     }
 
-    /// New transactions wait, for this time at most, whatever becomes of the agent.
-    ///
-    /// @param serverLives whether logins that are under way can still succeed.
-    void pause(Duration limit, boolean serverLives) throws IOException {
+    private void writeFiles(PoolerConfig next, PoolRoute route) throws IOException {
+        try {
+            Files.createDirectories(directory);
+            reloadDue |= PoolerFiles.write(directory.resolve("users.txt"), next.users());
+            reloadDue |= PoolerFiles.write(directory.resolve("hba.conf"), next.hba(route));
+            reloadDue |=
+                    PoolerFiles.write(
+                            ini,
+                            next.ini(Objects.requireNonNull(directory.getParent()), port, route));
+        } catch (IOException failure) {
+            // It would keep its clients waiting for a former server, or apply former rules.
+            companion.stop();
+            throw new IOException(
+                    "PgBouncer is stopped, because its configuration cannot be written: "
+                            + FileFailure.text(failure),
+                    failure);
+        }
+    }
+
+    @Override
+    public synchronized void pause(Duration limit, boolean serverLives) throws IOException {
         CompanionProcess process = companion.process();
-        if (process == null || config == null) {
+        if (process == null || limits == null) {
             return;
         }
         boolean paused = expiry != null && System.nanoTime() - expiryNanos < 0;
@@ -110,27 +143,96 @@ final class PgBouncer implements CompanionProgram {
         expiryNanos = System.nanoTime() + limit.toNanos();
         // SIGHUP takes back what was SET, and SIGUSR2 resumes.
         expireBy(LaterSignal.arm(process.pid(), "HUP USR2", limit));
-        if (paused || !serverLives) {
-            return;
-        }
+        limits = limits.withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
         try {
-            finishLogins();
-            console.tell("PAUSE");
+            if (!paused && serverLives) {
+                finishLogins();
+                console.tell("PAUSE");
+            }
         } finally {
-            console.tell("SET default_pool_size = " + config.settings().poolSize());
+            applyLimits();
         }
     }
 
-    void resume() throws IOException {
+    @Override
+    public boolean isPaused() {
+        return expiry != null;
+    }
+
+    @Override
+    public synchronized void resume() throws IOException {
         if (expiry != null && companion.isRunning()) {
             console.tell("RESUME");
+            if (System.nanoTime() - expiryNanos >= 0) {
+                applied.clear();
+            }
         }
         expireBy(null);
     }
 
-    private void expireBy(@Nullable Runnable next) {
-        if (expiry != null) {
-            expiry.run();
+    @Override
+    public synchronized void limit(PoolLimits next) throws IOException {
+        if (!isPaused()) {
+            limits = next;
+            applyLimits();
+        }
+    }
+
+    private void applyLimits() throws IOException {
+        CompanionProcess process = companion.process();
+        if (process == null || limits == null) {
+            return;
+        }
+        if (process.pid() != appliedPid) {
+            applied.clear();
+            appliedPid = process.pid();
+        }
+        for (Map.Entry<String, String> setting : limits.settings().entrySet()) {
+            set(setting.getKey(), setting.getValue());
+        }
+    }
+
+    private void set(String name, String value) throws IOException {
+        if (!value.equals(applied.remove(name))) {
+            var _ = console.ask("SET %s = '%s'".formatted(name, value));
+        }
+        applied.put(name, value);
+    }
+
+    @Override
+    public synchronized void reconnect(String database) throws IOException {
+        if (!isPaused()) {
+            try {
+                finishLogins();
+                var _ = console.ask("RECONNECT " + quoted(database));
+            } finally {
+                applyLimits();
+            }
+        }
+    }
+
+    @Override
+    public synchronized void disconnect(String database) throws IOException {
+        if (!isPaused()) {
+            // KILL also pauses the database.
+            console.tell("KILL " + quoted(database));
+            console.tell("RESUME " + quoted(database));
+        }
+    }
+
+    private static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    @Override
+    public List<PoolUsage> pools() throws IOException {
+        return show("POOLS").stream().map(PoolUsage::of).toList();
+    }
+
+    private synchronized void expireBy(@Nullable Runnable next) {
+        Runnable before = expiry;
+        if (before != null) {
+            before.run();
         }
         expiry = next;
     }
@@ -139,12 +241,12 @@ final class PgBouncer implements CompanionProgram {
     /// clients away until the next succeeds.
     /// So pools that have a connection begin no further one.
     private void finishLogins() throws IOException {
-        var _ = console.ask("SET default_pool_size = 1");
+        set("default_pool_size", "1");
         var _ = awaitNoServer(server -> "new".equals(server.get("state")), LOGINS_END);
     }
 
-    /// @return whether all transactions have ended in time.
-    boolean drainsWithin(Duration time) throws IOException {
+    @Override
+    public boolean drainsWithin(Duration time) throws IOException {
         return awaitNoServer(_ -> true, time);
     }
 
@@ -160,10 +262,9 @@ final class PgBouncer implements CompanionProgram {
         return true;
     }
 
-    /// Ends the transactions that still wait for a former server: a dead machine closes no
-    /// connection. Releases before 1.24 can only end all clients of a database. It must not be
-    /// paused.
-    void dropFormerServer() throws IOException {
+    /// Releases before 1.24 can only disconnect all clients of a database.
+    @Override
+    public void dropFormerServer() throws IOException {
         Set<@Nullable String> stuck = new HashSet<>();
         show("SERVERS").stream()
                 .filter(server -> "1".equals(server.get("close_needed")))
@@ -172,8 +273,7 @@ final class PgBouncer implements CompanionProgram {
         for (Map<String, String> client :
                 stuck.isEmpty() ? List.<Map<String, String>>of() : show("CLIENTS")) {
             if (stuck.contains(client.get("link"))) {
-                String database =
-                        '"' + client.getOrDefault("database", "").replace("\"", "\"\"") + '"';
+                String database = quoted(client.getOrDefault("database", ""));
                 commands.addAll(
                         config != null && config.release().killsSingleClients()
                                 ? List.of("KILL_CLIENT " + client.get("id"))
@@ -197,6 +297,7 @@ final class PgBouncer implements CompanionProgram {
     void stop() throws InterruptedException {
         expireBy(null);
         var _ = companion.stopWithin(STOPS_WITHIN);
+        console.close();
     }
 
     @Override

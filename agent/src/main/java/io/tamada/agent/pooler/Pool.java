@@ -4,15 +4,18 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.pooler.ServerWatch;
+import io.tamada.postgres.pooler.ClientRules;
+import io.tamada.postgres.pooler.TargetWatch;
 import io.tamada.rest.PoolerApi;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,14 +46,22 @@ final class Pool {
 
     private final PoolerApi.Access access;
     private final MemberName self;
-    private final PgBouncer bouncer;
+    private final PoolerProcess bouncer;
     private final TimeSource clock;
-    private final Function<PoolTarget, ServerWatch> watches;
+    private final BiFunction<PoolTarget, TargetWatch.Inspector, TargetWatch> watches;
+    private final Runnable wake;
     private final Map<MemberName, Monotonic> shunnedUntil = new HashMap<>();
 
     private @Nullable PoolTarget target;
-    private @Nullable ServerWatch watch;
+    private @Nullable TargetWatch watch;
+    private @Nullable PoolGovernor governor;
     private @Nullable PoolerConfig written;
+    private @Nullable PoolRoute writtenRoute;
+
+    /// The rules of the former target stay in effect until the next one has reported its own.
+    private @Nullable ClientRules targetRules;
+
+    private CancelPeers peers = CancelPeers.NONE;
     private Monotonic pointedAt;
     private Monotonic bestAt;
     private @Nullable Monotonic pausedAt;
@@ -59,23 +70,26 @@ final class Pool {
     private boolean dropDue;
     private Waited waited = Waited.NOT;
 
+    /// @param wake is called when [#follow] has new work.
     Pool(
             PoolerApi.Access access,
             MemberName self,
-            PgBouncer bouncer,
+            PoolerProcess bouncer,
             TimeSource clock,
-            Function<PoolTarget, ServerWatch> watches) {
+            BiFunction<PoolTarget, TargetWatch.Inspector, TargetWatch> watches,
+            Runnable wake) {
         this.access = access;
         this.self = self;
         this.bouncer = bouncer;
         this.clock = clock;
         this.watches = watches;
+        this.wake = wake;
         this.pointedAt = clock.now();
         this.bestAt = pointedAt;
         this.expiry = pointedAt;
     }
 
-    PgBouncer bouncer() {
+    PoolerProcess bouncer() {
         return bouncer;
     }
 
@@ -101,17 +115,49 @@ final class Pool {
             }
             point(next);
         }
-        if (target != null && !config.equals(written)) {
-            bouncer.configure(config, target.server(), target.guard());
-            written = config;
-        }
-        if ((!planned && trouble() == null) || clock.now().isAtOrAfter(expiry)) {
+        // Checked first, so that the pause does not end before the server's rules are applied.
+        boolean available = trouble() == null;
+        configure(view, config);
+        if ((!planned && available) || clock.now().isAtOrAfter(expiry)) {
             resume();
         }
         if (dropDue && pausedAt == null) {
             bouncer.dropFormerServer();
             dropDue = false;
         }
+    }
+
+    private void configure(ClusterView view, PoolerConfig config) throws IOException {
+        if (target == null || governor == null) {
+            return;
+        }
+        governor.configure(config, view.members().size());
+        if (governor.rules() != null) {
+            targetRules = governor.rules();
+        }
+        peers = peers.updated(view.members(), self, access);
+        // While nobody holds the leader lock, the former leader may still be a primary.
+        boolean writable =
+                view.leader() == null
+                        ? writtenRoute == null || writtenRoute.writable()
+                        : view.leader().name().equals(target.member())
+                                && (view.config() == null || !view.config().standbyCluster());
+        PoolRoute route = new PoolRoute(target, writable, targetRules, peers);
+        if (config.equals(written) && route.equals(writtenRoute)) {
+            return;
+        }
+        try {
+            written = null;
+            bouncer.configure(config, route);
+        } catch (IOException failure) {
+            if (!bouncer.isRunning()) {
+                // No client waits any more, and a switchover must not wait for this pooler.
+                resume();
+            }
+            throw failure;
+        }
+        written = config;
+        writtenRoute = route;
     }
 
     private boolean isGone(ClusterView view) {
@@ -142,7 +188,8 @@ final class Pool {
     private void point(PoolTarget next) {
         forget();
         target = next;
-        watch = watches.apply(next);
+        governor = new PoolGovernor(bouncer, clock, wake);
+        watch = watches.apply(next, governor);
         pointedAt = clock.now();
         LOG.info("the {} pooler points at {}", access.word(), next.member());
     }
@@ -152,8 +199,10 @@ final class Pool {
             watch.close();
         }
         watch = null;
+        governor = null;
         target = null;
         written = null;
+        writtenRoute = null;
     }
 
     private @Nullable String trouble() {
@@ -173,10 +222,7 @@ final class Pool {
 
     private void resume() throws IOException {
         if (pausedAt != null) {
-            long clients =
-                    bouncer.show("POOLS").stream()
-                            .mapToLong(pool -> Long.parseLong(pool.getOrDefault("cl_waiting", "0")))
-                            .sum();
+            long clients = bouncer.pools().stream().mapToLong(PoolUsage::waiting).sum();
             bouncer.resume();
             waited = new Waited(pausedAt.until(clock.now()), clients);
             pausedAt = null;
@@ -217,13 +263,16 @@ final class Pool {
     }
 
     synchronized PoolStatus status(
-            PoolerConfig config, int members, Map<String, Map<String, Long>> figures) {
-        boolean runs = bouncer.companion().isRunning();
+            PoolerConfig config,
+            int members,
+            List<String> setupWarnings,
+            Map<String, Map<String, Long>> figures) {
+        boolean runs = bouncer.isRunning();
         String trouble =
                 runs || target == null
                         ? trouble()
                         : Objects.requireNonNullElse(
-                                bouncer.companion().complaint(), "PgBouncer is being started");
+                                bouncer.startFailure(), "PgBouncer is being started");
         PoolStatus.State state =
                 runs && pausedAt != null
                         ? PoolStatus.State.PAUSED
@@ -234,13 +283,17 @@ final class Pool {
                                                         .isBefore(pointedAt.plus(CONNECTS_WITHIN)))
                                 ? PoolStatus.State.SERVING
                                 : PoolStatus.State.FAILING;
+        List<String> warnings =
+                new ArrayList<>(
+                        config.warnings(members, governor == null ? 0 : governor.poolsInUse()));
+        setupWarnings.forEach(warning -> warnings.add(self + ": " + warning));
         return new PoolStatus(
                 state,
                 bouncer.port(),
                 target == null ? "" : target.member().value(),
                 Objects.requireNonNullElse(trouble, ""),
                 config.release().version(),
-                config.warnings(members),
+                warnings,
                 figures);
     }
 }

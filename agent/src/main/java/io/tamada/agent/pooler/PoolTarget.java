@@ -51,12 +51,4 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
                         server,
                         writes && (view.config() == null || !view.config().standbyCluster()));
     }
-
-    /// What each new server connection runs first. A pooler whose agent is dead follows nobody, and
-    /// must not serve writers from what has become a standby.
-    String guard() {
-        return primary
-                ? "SELECT pg_catalog.pg_terminate_backend(pg_catalog.pg_backend_pid()) WHERE pg_catalog.pg_is_in_recovery()"
-                : "SET default_transaction_read_only TO on";
-    }
 }

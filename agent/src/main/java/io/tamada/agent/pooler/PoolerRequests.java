@@ -34,6 +34,8 @@ public record PoolerRequests(
         ObjectNode done =
                 switch (request.path("step").asText()) {
                     case "check" -> Body.empty();
+                    case "requirements" ->
+                            Body.empty().put("missing", poolers.missingRequirement());
                     case "pause" -> Body.empty().put("drained", pause(member));
                     case "resume" -> {
                         poolers.pools().forEach(pool -> pool.callOff(member));

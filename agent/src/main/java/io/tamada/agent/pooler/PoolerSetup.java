@@ -5,12 +5,16 @@ import io.tamada.agent.settings.Secret;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.postgres.os.FileFailure;
+import io.tamada.postgres.pooler.HbaReader;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.tls.Renewed;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,14 +34,19 @@ final class PoolerSetup {
     private final Supplier<AgentSettings> settings;
     private final PooledServer server;
     private final PoolerRole role;
+    private final HbaReader hba = new HbaReader();
+    private final PoolerCertificate certificate;
+    private PooledServer.@Nullable Access access;
+    private volatile List<String> warnings = List.of();
     private @Nullable PgBouncerRelease release;
     private volatile @Nullable PoolerConfig config;
     private volatile String trouble = "the local server has not told its rules for clients yet";
 
-    PoolerSetup(Supplier<AgentSettings> settings, PooledServer server) {
+    PoolerSetup(Supplier<AgentSettings> settings, PooledServer server, Path directory) {
         this.settings = settings;
         this.server = server;
         this.role = new PoolerRole(server);
+        this.certificate = new PoolerCertificate(directory.resolve("server.pem"));
     }
 
     /// Null until it has succeeded once; [#trouble] says why.
@@ -49,32 +58,43 @@ final class PoolerSetup {
         return trouble;
     }
 
+    /// Problems that do not stop the poolers.
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /// Returns why no pooler could run on this node, or null.
+    @Nullable String missingRequirement() {
+        try {
+            var _ = PgBouncerRelease.find(settings.get().tamada().pooler().program());
+            var _ = login();
+            return null;
+        } catch (IOException missing) {
+            return FileFailure.text(missing);
+        }
+    }
+
     void refresh(Snapshot turn) {
         if (!turn.config().pooling().enabled()) {
             release = null;
             config = null;
+            access = null;
             return;
         }
         try {
             if (release == null) {
                 release = PgBouncerRelease.find(settings.get().tamada().pooler().program());
             }
-            PooledServer.Access access = turn.postgres().status() == null ? null : server.access();
+            PooledServer.Access read = turn.postgres().status() == null ? null : server.access(hba);
+            // New settings also take effect while the local server is down.
+            access = read != null ? read : access;
             if (access != null) {
-                config =
-                        new PoolerConfig(
-                                release,
-                                turn.config().pooling(),
-                                settings.get().postgresql().listen().hosts(),
-                                login(),
-                                access,
-                                access.tls() == null
-                                        ? ""
-                                        : Files.getLastModifiedTime(access.tls().certificate())
-                                                .toString());
-                if (turn.postgres().isPrimary() && turn.lease() instanceof LeaderLease.Held) {
-                    role.provide(login(), !release.hasAuthDatabase());
-                }
+                config = config(release, turn, access);
+            }
+            if (read != null
+                    && turn.postgres().isPrimary()
+                    && turn.lease() instanceof LeaderLease.Held) {
+                role.provide(login(), !release.hasAuthDatabase());
             }
         } catch (IOException failure) {
             String before = trouble;
@@ -85,6 +105,32 @@ final class PoolerSetup {
         } catch (RuntimeException bug) {
             LOG.error("setting the poolers up has failed, which is a bug; going on", bug);
         }
+    }
+
+    private PoolerConfig config(
+            PgBouncerRelease installed, Snapshot turn, PooledServer.Access local)
+            throws IOException {
+        PooledServer.Tls tls = local.tls();
+        String outdated = tls == null ? null : certificate.refresh(tls.certificate(), tls.key());
+        if (outdated != null && !warnings.contains(outdated)) {
+            LOG.warn("pooling: {}", outdated);
+        }
+        warnings = outdated == null ? List.of() : List.of(outdated);
+        PostgresSettings.Role login = login();
+        Path copy = tls == null ? null : certificate.file();
+        String serverAuthority = login.options().get("sslrootcert");
+        return new PoolerConfig(
+                installed,
+                turn.config().pooling(),
+                settings.get().postgresql().listen().hosts(),
+                login,
+                local,
+                copy,
+                Renewed.stamps(
+                        Arrays.asList(
+                                copy,
+                                tls == null ? null : tls.authority(),
+                                serverAuthority == null ? null : Path.of(serverAuthority))));
     }
 
     /// Every node arrives at the same password, and whoever knows that of replication can read all

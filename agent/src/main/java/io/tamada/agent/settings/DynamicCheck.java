@@ -76,6 +76,7 @@ final class DynamicCheck {
                 "default_pool_size",
                 "max_client_conn",
                 "reserve_pool_size",
+                "ignore_startup_parameters",
                 "pause_budget");
         pooling.warnAboutTheRest();
         ours.warnAboutTheRest();

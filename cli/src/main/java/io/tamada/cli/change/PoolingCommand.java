@@ -8,6 +8,7 @@ import io.tamada.cli.common.MemberPooler;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.Watch;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.PoolingSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +76,9 @@ public final class PoolingCommand extends ControlCommand {
     public void run(StoreOptions store) throws StoreOptions.Failure {
         Map<String, Object> changes = changes();
         Place place = place(store, null);
+        if (wanted == Wanted.ON && !force && !poolingOf(place.view()).enabled()) {
+            checkRequirements(place);
+        }
         long clients =
                 wanted == Wanted.OFF
                         ? ask(place).stream().mapToLong(MemberPooler::clients).sum()
@@ -97,8 +101,7 @@ public final class PoolingCommand extends ControlCommand {
                         1, "the configuration was not changed: " + answer.text());
             }
         }
-        PoolingSettings now =
-                Objects.requireNonNullElse(place.look().config(), ClusterConfig.DEFAULTS).pooling();
+        PoolingSettings now = poolingOf(place.look());
         PoolStatus.State due = now.enabled() ? PoolStatus.State.SERVING : PoolStatus.State.OFF;
         long endNanos = System.nanoTime() + (changes.isEmpty() ? 0 : PATIENCE.toNanos());
         List<MemberPooler> poolers = ask(place);
@@ -109,6 +112,22 @@ public final class PoolingCommand extends ControlCommand {
             }
         }
         show(now, poolers);
+    }
+
+    private static PoolingSettings poolingOf(ClusterView view) {
+        return Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS).pooling();
+    }
+
+    private static void checkRequirements(Place place) throws StoreOptions.Failure {
+        List<String> missing =
+                MemberPooler.missingRequirements(place.api(), place.view().members());
+        if (!missing.isEmpty()) {
+            throw new StoreOptions.Failure(
+                    1,
+                    "Pooling stays off, because not every member can run the poolers.\n"
+                            + String.join("\n", missing)
+                            + "\nCorrect this and run the command again, or add --force to turn pooling on anyway.");
+        }
     }
 
     private Map<String, Object> changes() throws StoreOptions.Failure {

@@ -1,9 +1,13 @@
 package io.tamada.cli.common;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.agent.pooler.PgBouncerRelease;
 import io.tamada.agent.pooler.PoolStatus;
 import io.tamada.core.member.Member;
 import io.tamada.rest.PoolerApi;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +36,32 @@ public record MemberPooler(Member member, PoolerApi.Access access, @Nullable Poo
                 .toList();
     }
 
+    /// Returns one line for each member that could not run its poolers. A member that does not
+    /// answer, or runs a release without this check, is not listed.
+    public static List<String> missingRequirements(MemberApi api, List<Member> members) {
+        List<String> missing = new ArrayList<>();
+        for (Member member : members.stream().filter(Member::isTamada).toList()) {
+            JsonNode answer =
+                    api.send(member, "POST", "/pooler", "{\"step\": \"requirements\"}").json();
+            if (answer != null && answer.hasNonNull("missing")) {
+                missing.add(member.name() + ": " + answer.path("missing").asText());
+            }
+        }
+        return missing;
+    }
+
     public static List<String> warnings(List<MemberPooler> poolers) {
-        return poolers.stream()
-                .flatMap(
-                        pooler ->
-                                pooler.status == null
-                                        ? Stream.empty()
-                                        : pooler.status.warnings().stream())
-                .distinct()
-                .toList();
+        List<PoolStatus> statuses =
+                poolers.stream().map(MemberPooler::status).filter(Objects::nonNull).toList();
+        List<String> warnings = new ArrayList<>();
+        statuses.forEach(status -> warnings.addAll(status.warnings()));
+        String mixed =
+                PgBouncerRelease.incompatibility(
+                        statuses.stream().map(PoolStatus::version).toList());
+        if (mixed != null) {
+            warnings.add(mixed);
+        }
+        return warnings.stream().distinct().toList();
     }
 
     public String name() {

@@ -87,7 +87,8 @@ public final class ClusterConfigCodec {
                 settings.positiveCount("default_pool_size", absent.poolSize()),
                 settings.positiveCount("max_client_conn", absent.maxClients()),
                 settings.count("reserve_pool_size", absent.reserve()),
-                settings.seconds("pause_budget", absent.pauseBudget()));
+                settings.seconds("pause_budget", absent.pauseBudget()),
+                settings.parameterNames("ignore_startup_parameters"));
     }
 
     /// What Patroni does not know stands in an object of its own.

@@ -213,6 +213,26 @@ final class Settings {
         return List.copyOf(names);
     }
 
+    /// Names of PostgreSQL parameters, as a list or as one text with commas.
+    List<String> parameterNames(String key) {
+        JsonNode node = json.get(key);
+        if (node == null || node.isNull()) {
+            return List.of();
+        }
+        List<String> names = new ArrayList<>();
+        for (JsonNode item : node.isArray() ? node : List.of(node)) {
+            for (String text : item.asText().split(",", -1)) {
+                String name = text.strip();
+                if (item.isTextual() && name.matches("[A-Za-z_][A-Za-z0-9_.]{0,62}")) {
+                    names.add(name);
+                } else if (!item.isTextual() || !name.isEmpty()) {
+                    say(key, item, "names of parameters, such as search_path", "the other names");
+                }
+            }
+        }
+        return List.copyOf(names);
+    }
+
     /// As it is written; null when there is none.
     @Nullable String moment(String key) {
         JsonNode node = json.get(key);

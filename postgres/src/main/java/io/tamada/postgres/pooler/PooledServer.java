@@ -1,7 +1,5 @@
 package io.tamada.postgres.pooler;
 
-import io.tamada.core.postgres.ClientGate;
-import io.tamada.postgres.config.GatedHba;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
@@ -21,61 +19,48 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
 
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /// One row for each database and user of each line; a group stands for its members.
-    private static final String RULES =
-            """
-        SELECT type, d, coalesce(rolname, u), address, netmask,
-               CASE WHEN options IS NULL THEN auth_method ELSE 'other' END
-        FROM pg_hba_file_rules() WITH ORDINALITY CROSS JOIN unnest(database) AS d CROSS JOIN unnest(user_name) AS u
-        LEFT JOIN pg_roles ON rolcanlogin AND pg_has_role(oid, (SELECT oid FROM pg_roles WHERE '+' || rolname = u), 'MEMBER')
-        ORDER BY ordinality, 2, 3""";
-
-    /// How clients get in.
+    /// How clients connect.
     ///
     /// @param database the agent's own.
     /// @param tls null without TLS.
-    /// @param connections how many ordinary clients the server takes.
     public record Access(
-            List<HbaRule> rules, String database, @Nullable Tls tls, int connections) {}
+            ClientRules rules, String database, @Nullable Tls tls, ConnectionSlots slots) {}
 
-    /// The server's files.
+    /// The server's TLS settings.
     ///
-    /// @param authority its `ssl_ca_file`, or else its certificate.
-    public record Tls(Path certificate, Path key, Path authority) {}
+    /// @param authority its `ssl_ca_file`; null if it has none.
+    /// @param needsVersion13 whether it refuses TLS 1.2.
+    public record Tls(
+            Path certificate, Path key, @Nullable Path authority, boolean needsVersion13) {}
 
-    /// Null while `pg_hba.conf` is not what counts for clients: behind the gate, or with a mistake.
-    public @Nullable Access access() throws IOException {
+    /// Returns null until the reader has seen a `pg_hba.conf` that is in effect for clients.
+    public @Nullable Access access(HbaReader hba) throws IOException {
         try (Connection session = session(null)) {
+            ClientRules rules = hba.readAsSuperuser(session);
+            if (rules == null) {
+                return null;
+            }
             List<String> row =
                     rows(
                                     session,
                                     """
-                SELECT current_setting('tamada.client_gate', true), current_setting('ssl'),
-                       current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
-                       coalesce(nullif(current_setting('ssl_ca_file'), ''), current_setting('ssl_cert_file')),
-                       current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
-                       EXISTS (SELECT FROM pg_hba_file_rules WHERE type IS NULL)""")
+                SELECT current_setting('ssl'), current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
+                       current_setting('ssl_ca_file'), current_setting('ssl_min_protocol_version'),
+                """
+                                            + ConnectionSlots.COLUMNS)
                             .getFirst();
-            if (GatedHba.gateOf(row.get(0)) == ClientGate.SHUT || row.get(6).equals("t")) {
-                return null;
-            }
             Path data = settings.dataDirectory();
             return new Access(
-                    rows(session, RULES).stream()
-                            .map(
-                                    r ->
-                                            new HbaRule(
-                                                    r.get(0), r.get(1), r.get(2), r.get(3),
-                                                    r.get(4), r.get(5)))
-                            .toList(),
+                    rules,
                     session.getCatalog(),
-                    row.get(1).equals("on")
+                    row.get(0).equals("on")
                             ? new Tls(
+                                    data.resolve(row.get(1)),
                                     data.resolve(row.get(2)),
-                                    data.resolve(row.get(3)),
-                                    data.resolve(row.get(4)))
+                                    row.get(3).isEmpty() ? null : data.resolve(row.get(3)),
+                                    row.get(4).equals("TLSv1.3"))
                             : null,
-                    Integer.parseInt(row.get(5)));
+                    ConnectionSlots.of(row.subList(5, 7)));
         } catch (SQLException failure) {
             throw new IOException(
                     "the server's rules for clients cannot be read: " + failure.getMessage(),

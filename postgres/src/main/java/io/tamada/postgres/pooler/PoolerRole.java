@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The role with which poolers look up the passwords of clients. It can do nothing else, and learns
-/// none of a superuser or a replication role.
+/// The role with which poolers look up the passwords of clients. It can also read the rules of
+/// `pg_hba.conf`. It learns no password of a superuser or a replication role.
 public final class PoolerRole {
 
     public static final String NAME = "tamada_pooler";
@@ -56,19 +56,30 @@ public final class PoolerRole {
                 RoleProvision.provide(session, role, "NOINHERIT");
                 known = role;
             }
+            SQLException firstFailure = null;
             for (List<String> database :
                     PooledServer.rows(
                             session,
                             "SELECT oid, datname, has_database_privilege('tamada_pooler', oid, 'CONNECT') FROM pg_database WHERE datallowconn AND datconnlimit > -2")) {
                 String name = database.get(1);
-                if ((everywhere || name.equals(session.getCatalog()))
+                boolean isOwn = name.equals(session.getCatalog());
+                if ((everywhere || isOwn)
                         && (!made.contains(database.get(0)) || database.get(2).equals("f"))) {
                     try (Connection there = server.session(name);
                             Statement statement = there.createStatement()) {
-                        statement.execute("SET synchronous_commit TO local;" + FUNCTION);
+                        statement.execute(
+                                "SET synchronous_commit TO local;"
+                                        + FUNCTION
+                                        + (isOwn ? ";" + HbaReader.FUNCTION : ""));
+                        made.add(database.get(0));
+                    } catch (SQLException failure) {
+                        // One locked or dropped database must not keep the others closed.
+                        firstFailure = firstFailure == null ? failure : firstFailure;
                     }
-                    made.add(database.get(0));
                 }
+            }
+            if (firstFailure != null) {
+                throw firstFailure;
             }
         } catch (SQLException failure) {
             throw new IOException(

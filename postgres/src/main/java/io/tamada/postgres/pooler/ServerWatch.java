@@ -12,11 +12,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// One idle session with the server that a pooler points at. It comes in as the pooler does, so it
+/// One session with the server that a pooler points at. It comes in as the pooler does, so it
 /// tells when clients can be sent there, and its end tells of the server's end in the same instant.
-public final class ServerWatch implements AutoCloseable {
+public final class ServerWatch implements TargetWatch {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
+    private static final int INSPECTION_INTERVAL_MILLIS = 250;
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
@@ -24,7 +28,9 @@ public final class ServerWatch implements AutoCloseable {
     private final Upstream server;
     private final Supplier<PostgresSettings.Role> role;
     private final boolean needsPrimary;
+    private final Inspector inspector;
     private final Runnable wake;
+    private final HbaReader hba = new HbaReader();
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile @Nullable String trouble = "it has not answered yet";
     private volatile @Nullable Connection session;
@@ -37,11 +43,13 @@ public final class ServerWatch implements AutoCloseable {
             Upstream server,
             Supplier<PostgresSettings.Role> role,
             boolean needsPrimary,
+            Inspector inspector,
             Runnable wake) {
         this.sessions = sessions;
         this.server = server;
         this.role = role;
         this.needsPrimary = needsPrimary;
+        this.inspector = inspector;
         this.wake = wake;
     }
 
@@ -50,12 +58,12 @@ public final class ServerWatch implements AutoCloseable {
         return this;
     }
 
-    /// Why it takes no clients; null when it does.
+    @Override
     public @Nullable String trouble() {
         return trouble;
     }
 
-    /// Whether a session has ended since this was asked last.
+    @Override
     public boolean hasEnded() {
         return ended.getAndSet(false);
     }
@@ -66,6 +74,8 @@ public final class ServerWatch implements AutoCloseable {
                     sessions.remote(
                             server, role.get(), Sessions.Kind.ORDINARY, PooledServer.PATIENCE)) {
                 session = open;
+                ServerProbe probe = new SessionProbe(open, hba);
+                inspect(open, () -> inspector.connected(probe));
                 while (!closed
                         && needsPrimary
                         && "t".equals(Sessions.one(open, "SELECT pg_is_in_recovery()"))) {
@@ -75,19 +85,39 @@ public final class ServerWatch implements AutoCloseable {
                 tell(null);
                 open.setNetworkTimeout(Runnable::run, 0);
                 while (!closed) {
-                    var _ = open.unwrap(PGConnection.class).getNotifications(0);
+                    var _ =
+                            open.unwrap(PGConnection.class)
+                                    .getNotifications(INSPECTION_INTERVAL_MILLIS);
+                    inspect(open, () -> inspector.inspect(probe));
                 }
             } catch (SQLException failure) {
                 // A server that is full goes on serving the connections that the pooler has.
-                tell(
-                        TOO_MANY_CONNECTIONS.equals(failure.getSQLState())
-                                ? null
-                                : String.valueOf(failure.getMessage()));
+                boolean full = TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
+                tell(full ? null : String.valueOf(failure.getMessage()));
+                if (full) {
+                    inspector.serverIsFull();
+                }
                 pause(40);
             } catch (RuntimeException ofDriver) {
                 tell(ofDriver.toString());
                 pause(40);
             }
+        }
+    }
+
+    private interface Inspection {
+        void run() throws SQLException;
+    }
+
+    /// A failed query is no outage as long as the session survives it.
+    private void inspect(Connection open, Inspection inspection) throws SQLException {
+        try {
+            inspection.run();
+        } catch (SQLException failure) {
+            if (!open.isValid((int) PooledServer.PATIENCE.toSeconds())) {
+                throw failure;
+            }
+            LOG.debug("a query of the pooler to {} failed", server, failure);
         }
     }
 

@@ -1,0 +1,53 @@
+package io.tamada.postgres.pooler;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the queries of a [ServerProbe] in a session of the poolers' role.
+record SessionProbe(Connection session, HbaReader hba) implements ServerProbe {
+
+    private static final String LOAD =
+            "SELECT %s, count(*) FROM %s"
+                    .formatted(ConnectionSlots.COLUMNS, ConnectionSlots.SESSIONS);
+
+    private static final String MAY_CONNECT =
+            """
+        SELECT FROM pg_roles AS r, pg_database AS d
+        WHERE rolname = ? AND datname = ? AND rolcanlogin AND datallowconn AND has_database_privilege(r.oid, d.oid, 'CONNECT')""";
+
+    @Override
+    public ServerLoad load() throws SQLException {
+        List<String> row = PooledServer.rows(session, LOAD).getFirst();
+        return new ServerLoad(ConnectionSlots.of(row), Integer.parseInt(row.get(2)));
+    }
+
+    @Override
+    public Set<String> databases() throws SQLException {
+        return PooledServer.rows(session, "SELECT datname FROM pg_database WHERE datallowconn")
+                .stream()
+                .map(List::getFirst)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public boolean mayConnect(String role, String database) throws SQLException {
+        try (PreparedStatement statement = session.prepareStatement(MAY_CONNECT)) {
+            statement.setString(1, role);
+            statement.setString(2, database);
+            try (ResultSet rows = statement.executeQuery()) {
+                return rows.next();
+            }
+        }
+    }
+
+    @Override
+    public @Nullable ClientRules rules() throws SQLException {
+        return hba.readAsPooler(session);
+    }
+}

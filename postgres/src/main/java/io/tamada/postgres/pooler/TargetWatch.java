@@ -1,0 +1,30 @@
+package io.tamada.postgres.pooler;
+
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/// Reports whether the server that a pooler points at accepts clients.
+public interface TargetWatch extends AutoCloseable {
+
+    /// Periodic work that needs the server. It runs on the thread of the watch.
+    interface Inspector {
+
+        /// Called after each login, before the server is reported as available.
+        void connected(ServerProbe server) throws SQLException;
+
+        /// Called several times a second while the server is available.
+        void inspect(ServerProbe server) throws SQLException;
+
+        /// Called when the server has no connection slot for the watch.
+        void serverIsFull();
+    }
+
+    /// Returns why the server accepts no clients, or null if it does.
+    @Nullable String trouble();
+
+    /// Whether a session has ended since the previous call.
+    boolean hasEnded();
+
+    @Override
+    void close();
+}
