@@ -9,7 +9,6 @@ import io.tamada.postgres.pooler.ServerLoad;
 import io.tamada.postgres.pooler.ServerProbe;
 import io.tamada.postgres.pooler.TargetWatch;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -63,13 +62,13 @@ final class PoolGovernor implements TargetWatch.Inspector {
     }
 
     @Override
-    public void connected(ServerProbe server) throws SQLException {
+    public void connected(ServerProbe server) throws ServerProbe.Failure {
         failingLogins.clear();
         readRules(server);
     }
 
     @Override
-    public void inspect(ServerProbe server) throws SQLException {
+    public void inspect(ServerProbe server) throws ServerProbe.Failure {
         PoolerConfig now = config;
         if (now == null || process.isPaused()) {
             failingLogins.clear();
@@ -132,7 +131,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
         }
     }
 
-    private void readRules(ServerProbe server) throws SQLException {
+    private void readRules(ServerProbe server) throws ServerProbe.Failure {
         ClientRules read = server.rules();
         if (read != null && !read.equals(rules)) {
             rules = read;
@@ -167,7 +166,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
     /// The server checks the CONNECT privilege only at login, and PgBouncer hands its existing
     /// connections to new clients.
     private void closeRevokedPools(List<PoolUsage> pools, ServerProbe server)
-            throws SQLException, IOException {
+            throws ServerProbe.Failure, IOException {
         Set<String> databases = new TreeSet<>();
         for (PoolUsage pool : pools) {
             if (pool.connected() > 0

@@ -4,7 +4,7 @@ import static io.tamada.agent.pooler.Fixtures.busy;
 import static io.tamada.agent.pooler.Fixtures.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.sql.SQLException;
+import io.tamada.postgres.pooler.ServerProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,7 @@ class PoolGovernorTest {
     private final AtomicInteger wakes = new AtomicInteger();
     private final PoolGovernor governor = new PoolGovernor(process, clock, wakes::incrementAndGet);
 
-    private List<String> inspect(int release, PoolUsage... pools) throws SQLException {
+    private List<String> inspect(int release, PoolUsage... pools) throws ServerProbe.Failure {
         process.pools = List.of(pools);
         governor.configure(Fixtures.config(release), 1);
         governor.inspect(server);
@@ -27,7 +27,7 @@ class PoolGovernorTest {
     }
 
     private Duration waitTimeoutAfterLoginTimeout(int release, PoolUsage... pools)
-            throws SQLException {
+            throws ServerProbe.Failure {
         inspect(release, pools);
         assertThat(process.limits.waitTimeout()).isEqualTo(PoolLimits.WAIT_TIMEOUT);
         clock.advance(FailingLogins.LOGIN_TIMEOUT);
@@ -36,7 +36,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void anUnusedPoolerDoesNotPollTheServer() throws SQLException {
+    void anUnusedPoolerDoesNotPollTheServer() throws ServerProbe.Failure {
         inspect(124, idle("shop", 0, 0));
         assertThat(server.loadQueries).isZero();
         inspect(124, idle("shop", 1, 0));
@@ -45,7 +45,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void aFullServerShrinksThePools() throws SQLException {
+    void aFullServerShrinksThePools() throws ServerProbe.Failure {
         inspect(124, busy("shop", 30, 10));
         assertThat(process.limits.size()).isEqualTo(20);
         governor.serverIsFull();
@@ -53,25 +53,25 @@ class PoolGovernorTest {
     }
 
     @Test
-    void anOldReleaseDisconnectsTheClientsOfAMissingDatabase() throws SQLException {
+    void anOldReleaseDisconnectsTheClientsOfAMissingDatabase() throws ServerProbe.Failure {
         assertThat(inspect(118, busy("shop", 1, 0), busy("shopp", 1, 0)))
                 .containsExactly("disconnect shopp");
     }
 
     @Test
-    void aNewReleaseForgetsAMissingDatabaseOnce() throws SQLException {
+    void aNewReleaseForgetsAMissingDatabaseOnce() throws ServerProbe.Failure {
         assertThat(inspect(124, idle("dropped", 1, 0))).containsExactly("reconnect dropped");
         assertThat(inspect(124, idle("dropped", 1, 0))).isEmpty();
     }
 
     @Test
-    void sessionsContinueInADatabaseThatAcceptsNoNewOnes() throws SQLException {
+    void sessionsContinueInADatabaseThatAcceptsNoNewOnes() throws ServerProbe.Failure {
         server.databases = Set.of();
         assertThat(inspect(118, busy("shop", 2, 1))).isEmpty();
     }
 
     @Test
-    void aRevokedPrivilegeClosesTheServerConnections() throws SQLException {
+    void aRevokedPrivilegeClosesTheServerConnections() throws ServerProbe.Failure {
         assertThat(inspect(124, idle("shop", 1, 1))).isEmpty();
         server.grantsConnect = false;
         clock.advance(PoolGovernor.ACCESS_CHECK_INTERVAL);
@@ -79,7 +79,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void onlyChangedRulesWakeThePool() throws SQLException {
+    void onlyChangedRulesWakeThePool() throws ServerProbe.Failure {
         for (String user : List.of("ann", "ann", "bob")) {
             server.rules = Fixtures.accepting(user);
             clock.advance(PoolGovernor.ACCESS_CHECK_INTERVAL);
@@ -90,7 +90,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void anOldReleaseStopsWaitingForALoginThatKeepsFailing() throws SQLException {
+    void anOldReleaseStopsWaitingForALoginThatKeepsFailing() throws ServerProbe.Failure {
         assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0)))
                 .isEqualTo(FailingLogins.SHORT_WAIT_TIMEOUT);
         inspect(118, idle("shop", 1, 0));
@@ -98,7 +98,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void clientsThatWaitForAnotherReasonAreNotDisconnected() throws SQLException {
+    void clientsThatWaitForAnotherReasonAreNotDisconnected() throws ServerProbe.Failure {
         PoolUsage queueing = new PoolUsage("shop", "other", 30, 5, 25, 25, 0, 0, 6);
         assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0), queueing))
                 .isEqualTo(PoolLimits.WAIT_TIMEOUT);

@@ -7,14 +7,23 @@ import org.jspecify.annotations.Nullable;
 /// Queries to the server that a pooler points at.
 public interface ServerProbe {
 
-    ServerLoad load() throws SQLException;
+    /// A query has failed.
+    final class Failure extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Failure(SQLException cause) {
+            super(cause);
+        }
+    }
+
+    ServerLoad load() throws Failure;
 
     /// The databases that accept connections.
-    Set<String> databases() throws SQLException;
+    Set<String> databases() throws Failure;
 
     /// Whether the role exists, may log in, and has the CONNECT privilege on the database.
-    boolean mayConnect(String role, String database) throws SQLException;
+    boolean mayConnect(String role, String database) throws Failure;
 
     /// Returns null if the server's rules are not known.
-    @Nullable ClientRules rules() throws SQLException;
+    @Nullable ClientRules rules() throws Failure;
 }

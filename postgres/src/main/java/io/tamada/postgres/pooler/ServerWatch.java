@@ -75,27 +75,28 @@ public final class ServerWatch implements TargetWatch {
                             server, role.get(), Sessions.Kind.ORDINARY, PooledServer.PATIENCE)) {
                 session = open;
                 ServerProbe probe = new SessionProbe(open, hba);
-                inspect(open, () -> inspector.connected(probe));
+                inspect(() -> inspector.connected(probe));
                 while (!closed
                         && needsPrimary
                         && "t".equals(Sessions.one(open, "SELECT pg_is_in_recovery()"))) {
                     tell("it is no primary yet");
                     pause(5);
                 }
-                tell(null);
+                // This fails if the inspection has lost the session.
                 open.setNetworkTimeout(Runnable::run, 0);
+                tell(null);
                 while (!closed) {
                     var _ =
                             open.unwrap(PGConnection.class)
                                     .getNotifications(INSPECTION_INTERVAL_MILLIS);
-                    inspect(open, () -> inspector.inspect(probe));
+                    inspect(() -> inspector.inspect(probe));
                 }
             } catch (SQLException failure) {
                 // A server that is full goes on serving the connections that the pooler has.
                 boolean full = TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
                 tell(full ? null : String.valueOf(failure.getMessage()));
                 if (full) {
-                    inspector.serverIsFull();
+                    inspect(inspector::serverIsFull);
                 }
                 pause(40);
             } catch (RuntimeException ofDriver) {
@@ -106,18 +107,17 @@ public final class ServerWatch implements TargetWatch {
     }
 
     private interface Inspection {
-        void run() throws SQLException;
+        void run() throws ServerProbe.Failure;
     }
 
-    /// A failed query is no outage as long as the session survives it.
-    private void inspect(Connection open, Inspection inspection) throws SQLException {
+    /// A failed inspection is no outage. If the session has ended, its next use reports that.
+    private void inspect(Inspection inspection) {
         try {
             inspection.run();
-        } catch (SQLException failure) {
-            if (!open.isValid((int) PooledServer.PATIENCE.toSeconds())) {
-                throw failure;
-            }
+        } catch (ServerProbe.Failure failure) {
             LOG.debug("a query of the pooler to {} failed", server, failure);
+        } catch (RuntimeException bug) {
+            LOG.error("inspecting the pools failed, which is a bug; continuing", bug);
         }
     }
 

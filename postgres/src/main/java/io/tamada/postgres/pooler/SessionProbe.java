@@ -22,32 +22,45 @@ record SessionProbe(Connection session, HbaReader hba) implements ServerProbe {
         WHERE rolname = ? AND datname = ? AND rolcanlogin AND datallowconn AND has_database_privilege(r.oid, d.oid, 'CONNECT')""";
 
     @Override
-    public ServerLoad load() throws SQLException {
-        List<String> row = PooledServer.rows(session, LOAD).getFirst();
+    public ServerLoad load() throws Failure {
+        List<String> row = rows(LOAD).getFirst();
         return new ServerLoad(ConnectionSlots.of(row), Integer.parseInt(row.get(2)));
     }
 
     @Override
-    public Set<String> databases() throws SQLException {
-        return PooledServer.rows(session, "SELECT datname FROM pg_database WHERE datallowconn")
-                .stream()
+    public Set<String> databases() throws Failure {
+        return rows("SELECT datname FROM pg_database WHERE datallowconn").stream()
                 .map(List::getFirst)
                 .collect(Collectors.toSet());
     }
 
+    private List<List<String>> rows(String query) throws Failure {
+        try {
+            return PooledServer.rows(session, query);
+        } catch (SQLException failure) {
+            throw new Failure(failure);
+        }
+    }
+
     @Override
-    public boolean mayConnect(String role, String database) throws SQLException {
+    public boolean mayConnect(String role, String database) throws Failure {
         try (PreparedStatement statement = session.prepareStatement(MAY_CONNECT)) {
             statement.setString(1, role);
             statement.setString(2, database);
             try (ResultSet rows = statement.executeQuery()) {
                 return rows.next();
             }
+        } catch (SQLException failure) {
+            throw new Failure(failure);
         }
     }
 
     @Override
-    public @Nullable ClientRules rules() throws SQLException {
-        return hba.readAsPooler(session);
+    public @Nullable ClientRules rules() throws Failure {
+        try {
+            return hba.readAsPooler(session);
+        } catch (SQLException failure) {
+            throw new Failure(failure);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.tamada.postgres.pooler;
 
-import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /// Reports whether the server that a pooler points at accepts clients.
@@ -10,10 +9,10 @@ public interface TargetWatch extends AutoCloseable {
     interface Inspector {
 
         /// Called after each login, before the server is reported as available.
-        void connected(ServerProbe server) throws SQLException;
+        void connected(ServerProbe server) throws ServerProbe.Failure;
 
         /// Called several times a second while the server is available.
-        void inspect(ServerProbe server) throws SQLException;
+        void inspect(ServerProbe server) throws ServerProbe.Failure;
 
         /// Called when the server has no connection slot for the watch.
         void serverIsFull();
