@@ -60,7 +60,8 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                     one ->
                             NodeDraft.of(
                                     one,
-                                    config(one, programs, sockets, existing),
+                                    SharedMemorySetting.addedTo(
+                                            config(one, programs, sockets, existing), owner),
                                     questions.environment(),
                                     ca.directory());
             NodeDraft draft = drafting.draft(plan);

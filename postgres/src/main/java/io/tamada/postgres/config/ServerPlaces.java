@@ -1,5 +1,7 @@
 package io.tamada.postgres.config;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.program.CleanEnvironment;
 import java.io.IOException;
@@ -29,6 +31,9 @@ public final class ServerPlaces {
 
     /// Linux's bound on the path of a socket.
     private static final int LONGEST_SOCKET = 107;
+
+    /// An item of a list of directories. One that contains a comma is in double quotes.
+    private static final Pattern LIST_ITEM = Pattern.compile("\\s*\"((?:[^\"]|\"\")*+)\"|[^,]+");
 
     private ServerPlaces() {}
 
@@ -118,8 +123,9 @@ public final class ServerPlaces {
 
     private static List<Path> named(Path data, String value) {
         List<Path> places = new ArrayList<>();
-        for (String part : value.split(",", -1)) {
-            String name = part.strip().replaceFirst("^\"(.*)\"$", "$1");
+        for (Matcher item = LIST_ITEM.matcher(value); item.find(); ) {
+            String quoted = item.group(1);
+            String name = quoted == null ? item.group().strip() : quoted.replace("\"\"", "\"");
             // An abstract socket has no file.
             if (!name.isEmpty() && !name.startsWith("@")) {
                 places.add(data.resolve(name));
