@@ -149,6 +149,9 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
         // The agent keeps this file, so the node and the public copy have the same bytes.
         CaCertificate.publish(node.authority(), ca);
         giveTo(owner, node.authority());
+        if (owner != null) {
+            publicDirectory(service.file().getParent());
+        }
         NodeFile.write(service.file(), draft.text(), owner);
         out.accept("Wrote " + service.file() + ".");
         CaCertificate.publish(CaCertificate.publicCopy(service.file()), ca);
@@ -215,6 +218,16 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                             PosixFilePermissions.fromString("rwx------")));
         }
         giveTo(owner, path);
+    }
+
+    /// Creates the missing directories so that the agent's user can enter them, whatever root's
+    /// umask is.
+    private static void publicDirectory(@Nullable Path path) throws IOException {
+        if (path != null && Files.notExists(path)) {
+            publicDirectory(path.getParent());
+            Files.setPosixFilePermissions(
+                    Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
     }
 
     private static void giveTo(@Nullable UnixUser owner, Path path) throws IOException {
