@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.tamada.agent.run.DepartureCheck;
 import io.tamada.core.loop.ShutdownRecipients;
 import io.tamada.agent.events.EventKeeper;
 import io.tamada.agent.guard.Guard;
@@ -335,6 +336,10 @@ public final class Wiring {
     }
 
     private ClusterStore store(EtcdConnection etcd, NameCheck name) {
+        boolean hasBeenMember =
+                record.earlier() != null
+                        && !(postgres.observe().directory() instanceof DataDirectory.Empty);
+        var departure = DepartureCheck.of(settings, node, hasBeenMember, etcd.kv(), this::stop);
         return new PatroniClusterStore(
                 etcd.kv(), shared.clock, settings.namespace(), settings.scope(), settings.name()) {
             @Override
@@ -344,7 +349,7 @@ public final class Wiring {
                 if (read instanceof ReadOutcome.View) {
                     journal.incidents().readIn(sent.until(shared.clock.now()));
                 }
-                return name.checked(read);
+                return name.checked(departure.checked(read));
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.tamada.cli;
 
+import io.tamada.agent.run.DepartureFiles;
 import io.tamada.agent.Wiring;
 import io.tamada.agent.log.AgentLog;
 import io.tamada.agent.node.ConfiguredNode;
@@ -64,6 +65,12 @@ final class AgentCommand implements Callable<Integer> {
         Privileges.Result privileges = Privileges.dropFor(settings.postgresql().dataDirectory());
         if (privileges instanceof Privileges.Refused(String reason)) {
             System.err.println(reason);
+            return ExitCodes.BAD_CONFIGURATION;
+        }
+        String departed = DepartureFiles.of(settings).whyNotStart();
+        if (departed != null) {
+            System.err.println(departed);
+            // With this exit code systemd does not restart the service.
             return ExitCodes.BAD_CONFIGURATION;
         }
         try (AgentLog _ = AgentLog.start(settings.log())) {

@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.core.slot.SlotName;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
 import io.tamada.dcs.codec.MemberCodec;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterKeys {
 
     private static final String MEMBERS = "members/";
+    private static final String DEPARTED = "tamada/departed/";
+    private static final String REMOVED = "tamada/removed/";
     private static final String NODES = "tamada/nodes/";
 
     /// A standby asks its server first: on an old position it would lose the race to everybody.
@@ -78,6 +81,16 @@ public final class ClusterKeys {
 
     Bytes node(NodeId id) {
         return key(NODES + id);
+    }
+
+    /// @param name of a member, or of its slot.
+    Bytes departed(String name) {
+        return key(DEPARTED + SlotName.of(name));
+    }
+
+    /// @param machine a node id, or the name of a member that has none.
+    Bytes removed(String machine) {
+        return key(REMOVED + SlotName.of(machine));
     }
 
     /// The id in the key of a node's record.

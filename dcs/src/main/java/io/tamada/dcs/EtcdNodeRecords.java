@@ -33,8 +33,13 @@ public final class EtcdNodeRecords implements NodeRecords {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdNodeRecords.class);
 
+    /// The records are in this namespace, whichever one the cluster's other keys are in.
+    static final String NAMESPACE = "service";
+
     private final EtcdKv kv;
     private final ClusterKeys keys;
+    private final ClusterKeys clusterKeys;
+    private final EtcdDepartures departures;
     private final TimeSource clock;
 
     /// The records that were told of as unreadable, by key and revision.
@@ -46,7 +51,9 @@ public final class EtcdNodeRecords implements NodeRecords {
     public EtcdNodeRecords(EtcdKv kv, TimeSource clock, String namespace, String scope) {
         this.kv = kv;
         this.clock = clock;
-        this.keys = new ClusterKeys(namespace, scope);
+        this.keys = new ClusterKeys(NAMESPACE, scope);
+        this.clusterKeys = new ClusterKeys(namespace, scope);
+        this.departures = new EtcdDepartures(kv, namespace, scope);
     }
 
     @Override
@@ -71,13 +78,13 @@ public final class EtcdNodeRecords implements NodeRecords {
     @Override
     public Reply<Boolean> write(NodeRecord record, Duration timeout) {
         Op put = new Op.Put(keys.node(record.id()), NodeRecordCodec.encode(record), 0);
-        return reply(
-                kv.txn(new Txn(List.of(), List.of(put), List.of()), timeout),
-                _ -> new Reply.Done<>(true));
+        Compare notRemoved =
+                new Compare.CreateRevisionIs(clusterKeys.removed(record.id().value()), 0);
+        return departures.send(List.of(notRemoved), List.of(put), timeout);
     }
 
     /// The member key goes only if no other node has that name by now: one that came back with an
-    /// empty disk has another id and the same name.
+    /// empty disk has another id and the same name. The replaced node must then never rejoin.
     @Override
     public Reply<Boolean> forget(NodeRecord record, Duration timeout) {
         Budget budget = Budget.of(clock, timeout);
@@ -100,28 +107,24 @@ public final class EtcdNodeRecords implements NodeRecords {
                             && (other == null || other.name().equals(record.name()));
             unchanged.add(new Compare.CreateRevisionIs(node.key(), node.createRevision()));
         }
-        List<Op> deletes = new ArrayList<>();
-        deletes.add(new Op.Delete(own));
-        if (!nameIsTaken) {
-            deletes.add(new Op.Delete(keys.member(record.name())));
+        if (nodes.stream().noneMatch(node -> node.key().equals(own))) {
+            return new Reply.Done<>(false);
         }
-        return reply(
-                kv.txn(new Txn(unchanged, deletes, List.of()), budget.left()),
-                answer ->
-                        answer.succeeded()
-                                ? new Reply.Done<>(
-                                        answer.responses().stream()
-                                                .anyMatch(
-                                                        r ->
-                                                                r
-                                                                                instanceof
-                                                                                Txn.Response
-                                                                                        .Deleted(
-                                                                                        long count)
-                                                                        && count > 0))
-                                : new Reply.Refused<>(
-                                        "the nodes' records have changed since revision "
-                                                + revision));
+        Op delete = new Op.Delete(own);
+        Reply<Boolean> reply =
+                nameIsTaken
+                        ? departures.send(
+                                unchanged,
+                                List.of(delete, departures.ban(record.id().value(), record.name())),
+                                budget.left())
+                        : departures.depart(
+                                record.name(),
+                                unchanged,
+                                List.of(delete, new Op.Delete(clusterKeys.member(record.name()))),
+                                budget.left());
+        return reply instanceof Reply.Done<Boolean>(Boolean done) && !done
+                ? new Reply.Refused<>("the nodes' records have changed since revision " + revision)
+                : reply;
     }
 
     /// Each time on a new lease, which has its full length from when it was asked for: a grant goes
@@ -187,7 +190,7 @@ public final class EtcdNodeRecords implements NodeRecords {
         }
     }
 
-    private static <A, T> Reply<T> reply(KvReply<A> reply, Function<A, Reply<T>> answered) {
+    static <A, T> Reply<T> reply(KvReply<A> reply, Function<A, Reply<T>> answered) {
         return switch (reply) {
             case KvReply.Answered<A>(A answer) -> answered.apply(answer);
             case KvReply.NotApplied<A>(var cause, String reason) ->

@@ -44,6 +44,9 @@ public final class SupervisedEtcd implements LocalEtcd, CompanionProgram, AutoCl
     /// The next start makes the member the only one of its cluster.
     private boolean alone;
 
+    /// The member is a learner, and has to be promoted before that start.
+    private boolean promote;
+
     private @Nullable EtcdProgram program;
 
     /// @param certificates null for an etcd without any, on a network that nobody else is in.
@@ -129,12 +132,14 @@ public final class SupervisedEtcd implements LocalEtcd, CompanionProgram, AutoCl
     /// Makes our member the only one of its cluster, on the data that it has, whatever the others
     /// may say: for a person who knows that a majority is lost. It is started anew for that.
     ///
+    /// @param learner whether the member has no vote yet.
     /// @return false when no member is meant to run here.
-    public synchronized boolean standAlone() {
+    public synchronized boolean standAlone(boolean learner) {
         if (!companion.isWanted() || disk != Disk.DATA) {
             return false;
         }
         alone = true;
+        promote = learner;
         companion.hurry();
         return true;
     }
@@ -240,9 +245,12 @@ public final class SupervisedEtcd implements LocalEtcd, CompanionProgram, AutoCl
         }
         synchronized (this) {
             if (alone) {
-                line.add("--force-new-cluster");
                 // Once: a second time it would cut away those who have joined since.
                 alone = false;
+                if (promote) {
+                    LearnerPromotion.promote(arguments.data());
+                }
+                line.add("--force-new-cluster");
             }
         }
         version.ranBy(program);

@@ -229,6 +229,12 @@ final class Changes {
         /// Null for a member that is gone for good.
         private Told.@Nullable Health health(String name, Told.Health before) {
             Member member = view.member(name);
+            if (view.hasLeft(name)) {
+                news.add(
+                        ClusterEvent.of(
+                                EventKind.REPLICA_REMOVED, name, name + " has left the cluster"));
+                return null;
+            }
             if (member == null && lasts("gone " + name, GONE_FOR_GOOD)) {
                 news.add(
                         ClusterEvent.of(

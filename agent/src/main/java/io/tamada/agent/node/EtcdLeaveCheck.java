@@ -1,5 +1,6 @@
 package io.tamada.agent.node;
 
+import java.util.function.Function;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.EtcdCluster;
@@ -20,8 +21,10 @@ final class EtcdLeaveCheck {
 
     private final EtcdCluster cluster;
     private final NodeId self;
+    private final Function<EtcdMember, String> names;
 
-    EtcdLeaveCheck(EtcdCluster cluster, NodeId self) {
+    EtcdLeaveCheck(EtcdCluster cluster, NodeId self, Function<EtcdMember, String> names) {
+        this.names = names;
         this.cluster = cluster;
         this.self = self;
     }
@@ -49,7 +52,7 @@ final class EtcdLeaveCheck {
             voters++;
             present += answers ? 1 : 0;
             if (!answers) {
-                silent.add(member.name());
+                silent.add(names.apply(member));
             }
         }
         if (!hasVote) {
@@ -63,7 +66,10 @@ final class EtcdLeaveCheck {
         }
         return present > voters / 2
                 ? null
-                : "without this node etcd would have no majority: " + silent + " do not answer";
+                : ("without this node etcd would have no majority, because these voters do not"
+                                + " answer: %s. Start them, or remove those that are permanently"
+                                + " lost with: tamada leave NAME")
+                        .formatted(String.join(", ", silent));
     }
 
     /// What a member says of itself; null when it does not answer.

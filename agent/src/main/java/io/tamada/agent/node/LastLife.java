@@ -27,6 +27,10 @@ record LastLife(NodeAddress address, List<String> urls) {
                 urls.addAll(member.id() == known.memberId() ? 0 : urls.size(), member.clientUrls());
             }
         }
+        // A learner may have been promoted since.
+        known.members().stream()
+                .filter(EtcdMember::learner)
+                .forEach(learner -> urls.addAll(learner.clientUrls()));
         for (KnownCluster.KnownNode node : known.nodes()) {
             if (node.id().equals(id) && !urls.isEmpty()) {
                 return new LastLife(node.address(), urls);

@@ -1,5 +1,7 @@
 package io.tamada.agent.node;
 
+import java.util.function.Function;
+import io.tamada.agent.run.OperatorRequest;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.membership.NodeId;
@@ -11,7 +13,6 @@ import io.tamada.core.port.NodeFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes this node's etcd member the only one of its cluster, by an operator's word (rule D3: below
@@ -24,12 +25,23 @@ final class MajorityLost {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
     private final EtcdCluster cluster;
-    private final BooleanSupplier standAlone;
+    private final Restart standAlone;
     private final NodeFiles files;
     private final NodeId self;
+    private final Function<EtcdMember, String> names;
 
-    /// @param standAlone starts our member as the only one; false when none is meant to run here.
-    MajorityLost(EtcdCluster cluster, BooleanSupplier standAlone, NodeFiles files, NodeId self) {
+    interface Restart {
+        /// Starts our member as the only one; false when none is meant to run here.
+        boolean alone(boolean learner);
+    }
+
+    MajorityLost(
+            EtcdCluster cluster,
+            Restart standAlone,
+            NodeFiles files,
+            NodeId self,
+            Function<EtcdMember, String> names) {
+        this.names = names;
         this.cluster = cluster;
         this.standAlone = standAlone;
         this.files = files;
@@ -48,19 +60,31 @@ final class MajorityLost {
         List<EtcdMember> voters =
                 known.members().stream().filter(member -> !member.learner()).toList();
         EtcdMember own = null;
-        for (EtcdMember voter : voters) {
-            if (voter.name().equals(self.value())) {
-                own = voter;
+        for (EtcdMember member : known.members()) {
+            if (member.name().equals(self.value())) {
+                own = member;
             }
         }
         if (own == null) {
-            return refused("this node has no vote in etcd; take one of " + names(voters));
+            return refused(
+                    "this node has no etcd member; run the command on one of: " + names(voters));
         }
-        String against = forced ? null : whyNot(own, voters);
+        if (own.learner()) {
+            List<EtcdMember> running =
+                    voters.stream()
+                            .filter(voter -> EtcdLeaveCheck.status(cluster, voter) != null)
+                            .toList();
+            if (!running.isEmpty()) {
+                return refused(
+                        "this node is an etcd learner, and a voter still runs; run the command on: "
+                                + names(running));
+            }
+        }
+        String against = forced || own.learner() ? null : whyNot(own, voters);
         if (against != null) {
             return refused(against);
         }
-        if (!standAlone.getAsBoolean()) {
+        if (!standAlone.alone(own.learner())) {
             return refused("no etcd member is meant to run here; the log says why");
         }
         long end = System.nanoTime() + STANDS_WITHIN.toNanos();
@@ -69,8 +93,9 @@ final class MajorityLost {
                     && isAlone(now)) {
                 return new OperatorRequest.Answer(
                         true,
-                        "etcd goes on with this node's member alone; the others' are cut away, and"
-                                + " join anew when their nodes come back");
+                        "etcd now runs with this node as its only member. The other nodes rejoin"
+                                + " when they are started. When the cluster has a leader again,"
+                                + " remove each node that is permanently lost with: tamada leave NAME");
             }
             Thread.sleep(LOOK_AGAIN);
         }
@@ -97,7 +122,8 @@ final class MajorityLost {
             if (theirs != null) {
                 alive.add(voter);
                 if (ours != null && theirs.raftIndex() > ours.raftIndex()) {
-                    return voter.name() + " runs too, and knows more than this node: do it there";
+                    return names.apply(voter)
+                            + " runs too, and knows more than this node: do it there";
                 }
             }
         }
@@ -108,8 +134,8 @@ final class MajorityLost {
                 : null;
     }
 
-    private static List<String> names(List<EtcdMember> members) {
-        return members.stream().map(EtcdMember::name).toList();
+    private String names(List<EtcdMember> members) {
+        return String.join(", ", members.stream().map(names).toList());
     }
 
     private static OperatorRequest.Answer refused(String why) {

@@ -1,5 +1,6 @@
 package io.tamada.agent.node;
 
+import io.tamada.agent.run.OperatorRequest;
 import io.tamada.agent.Wiring;
 import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.etcd.ClusterSecret.Signatures;

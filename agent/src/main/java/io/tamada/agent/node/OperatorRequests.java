@@ -1,5 +1,6 @@
 package io.tamada.agent.node;
 
+import io.tamada.agent.run.OperatorRequest;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.os.PosixKill;

@@ -1,5 +1,10 @@
 package io.tamada.agent.node;
 
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.cluster.Departures;
+import java.nio.file.Path;
+import io.tamada.dcs.EtcdDepartures;
 import io.tamada.agent.etcd.LocalEtcdSettings;
 import io.tamada.agent.etcd.SupervisedEtcd;
 import io.tamada.agent.locations.LocationSources;
@@ -55,6 +60,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(30);
     private static final Duration ETCD_STOPS_WITHIN = Duration.ofSeconds(15);
+    private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration AFTER_BUG = Duration.ofSeconds(5);
     private static final Duration OPERATOR_LOOKED_FOR_EVERY = Duration.ofSeconds(1);
     private static final Duration TURN_ENDS_WITHIN = Duration.ofSeconds(2);
@@ -68,11 +74,13 @@ final class WholeNode implements NodeServices, AutoCloseable {
     private final MembershipBoard board = new MembershipBoard();
     private final GreetingApi desk;
     private final EtcdConnection connection;
+    private final EtcdDepartures departures;
     private final SupervisedEtcd etcd;
     private final MembershipLoop loop;
     private final Thread thread;
     private final Waker waker = new Waker();
     private final OperatorRequests requests;
+    private final VoteHandover voteHandover;
     private final EtcdCaretaker caretaker;
     private final CertificateWatch certificates;
     private final @Nullable ProxyKeeper proxy;
@@ -83,6 +91,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
 
     private volatile Runnable reload = () -> {};
     private volatile boolean ended;
+    private volatile boolean resigns;
     private volatile boolean leaves;
     private volatile @Nullable SnapshotBoard snapshots;
 
@@ -100,6 +109,9 @@ final class WholeNode implements NodeServices, AutoCloseable {
         desk = new GreetingApi(key, clock);
         connection = EtcdConnection.open(SettingsMapping.etcd(parts.agent().etcd3()));
         connection.follow(storeUrls());
+        departures =
+                new EtcdDepartures(
+                        connection.kv(), parts.agent().namespace(), settings.application());
         etcd =
                 new SupervisedEtcd(
                                 LocalEtcdSettings.forTtl(
@@ -115,8 +127,16 @@ final class WholeNode implements NodeServices, AutoCloseable {
                 new OperatorRequests(
                         settings.places().volume(),
                         name,
-                        new EtcdLeaveCheck(connection.cluster(), id),
-                        new MajorityLost(connection.cluster(), etcd::standAlone, files, id));
+                        new EtcdLeaveCheck(connection.cluster(), id, this::nameOf),
+                        new MajorityLost(
+                                connection.cluster(), etcd::standAlone, files, id, this::nameOf));
+        voteHandover =
+                new VoteHandover(
+                        connection.cluster(),
+                        new PatroniControlStore(
+                                connection.kv(), parts.agent().namespace(), settings.application()),
+                        id,
+                        name);
         caretaker =
                 new EtcdCaretaker(
                         connection.cluster(),
@@ -142,7 +162,10 @@ final class WholeNode implements NodeServices, AutoCloseable {
                                 etcd,
                                 connection.cluster(),
                                 new EtcdNodeRecords(
-                                        connection.kv(), clock, "service", settings.application()),
+                                        connection.kv(),
+                                        clock,
+                                        parts.agent().namespace(),
+                                        settings.application()),
                                 files,
                                 clock,
                                 new MembershipLog()),
@@ -193,6 +216,10 @@ final class WholeNode implements NodeServices, AutoCloseable {
         return seen == null ? null : seen.latest();
     }
 
+    private String nameOf(EtcdMember member) {
+        return board.latest().nameOf(member);
+    }
+
     private ThisNode thisNode() {
         Snapshot snapshot = snapshot();
         ClusterView view = snapshot == null ? null : snapshot.view();
@@ -212,6 +239,16 @@ final class WholeNode implements NodeServices, AutoCloseable {
                 StoredSystem.identifier(settings.places().data()),
                 view == null || view.leader() == null ? null : view.leader().name(),
                 synchronous);
+    }
+
+    @Override
+    public NodeId id() {
+        return id;
+    }
+
+    @Override
+    public Path directory() {
+        return settings.places().volume();
     }
 
     @Override
@@ -263,7 +300,11 @@ final class WholeNode implements NodeServices, AutoCloseable {
     private void run() {
         try {
             while (!ended) {
-                pause(turn());
+                Circumstances before = circumstances();
+                pause(turn(), before);
+            }
+            if (resigns) {
+                loop.resign();
             }
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
@@ -293,8 +334,21 @@ final class WholeNode implements NodeServices, AutoCloseable {
                 : configuration.guess(remembered == null ? null : remembered.address()).host();
     }
 
+    /// The facts whose change requires a cycle of the membership loop at once.
+    private record Circumstances(
+            @Nullable MemberName primary, @Nullable Departures departures, boolean etcdRuns) {}
+
+    private Circumstances circumstances() {
+        Snapshot snapshot = snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        return new Circumstances(
+                view == null || view.leader() == null ? null : view.leader().name(),
+                view == null ? null : view.departures(),
+                etcd.observe().running());
+    }
+
     /// An operator's request does not wait for the next turn.
-    private void pause(Duration pause) throws InterruptedException {
+    private void pause(Duration pause, Circumstances before) throws InterruptedException {
         long end = System.nanoTime() + pause.toNanos();
         boolean woken = false;
         while (!woken && !ended && System.nanoTime() - end < 0) {
@@ -303,7 +357,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
                 requests.lookForLeave(snapshot());
             }
             requests.lookForRecovery();
-            woken = waker.sleep(OPERATOR_LOOKED_FOR_EVERY);
+            woken = waker.sleep(OPERATOR_LOOKED_FOR_EVERY) || !circumstances().equals(before);
         }
     }
 
@@ -317,10 +371,14 @@ final class WholeNode implements NodeServices, AutoCloseable {
         if (forGood) {
             requests.answerLeave(hasLeft);
         }
+        resigns = true;
         endThread();
         thread.join(TURN_ENDS_WITHIN);
         if (proxy != null) {
             proxy.stop();
+        }
+        if (!hasLeft && board.latest().members().size() == 2) {
+            voteHandover.await();
         }
         if (!etcd.stopWithin(ETCD_STOPS_WITHIN)) {
             LOG.warn("etcd has not ended in time");
@@ -331,6 +389,9 @@ final class WholeNode implements NodeServices, AutoCloseable {
     /// @return whether the others have let it go.
     private boolean leave() throws InterruptedException {
         leaves = true;
+        // Before the member key expires, so that the leader does not report a failed member. If
+        // this write fails, the departure is recorded when the node's record is deleted.
+        var _ = departures.announce(name, ANNOUNCE_TIMEOUT);
         long end = System.nanoTime() + LEAVES_WITHIN.toNanos();
         while (System.nanoTime() - end < 0) {
             MembershipStep last = board.latest().last();

@@ -1,5 +1,7 @@
 package io.tamada.agent.run;
 
+import java.nio.file.Path;
+import io.tamada.core.membership.NodeId;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.membership.MembershipStatus;
@@ -12,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// What an agent finds around it where its process is a whole node: others who greet it, and an
 /// etcd that may have to be made first.
 public interface NodeServices {
+
+    NodeId id();
+
+    /// Where the node keeps its own files.
+    Path directory();
 
     /// Where this node is greeted, from the first moment of its API.
     GreetingApi greetings();

@@ -2,6 +2,14 @@ package io.tamada.agent.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.List;
+import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.dcs.kv.Bytes;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.core.port.EtcdCluster.Reply;
@@ -69,6 +77,57 @@ final class SupervisedEtcdTest {
             one.etcd.goOn(one.address);
             assertThat(cluster(two)).isEqualTo(founded.clusterId());
         }
+    }
+
+    @Test
+    void aLearnerContinuesAloneWithAllKeysAfterTheOnlyVoterIsLost()
+            throws IOException, InterruptedException {
+        try (TestMember voter = new TestMember(home, "1", SECRET);
+                TestMember learner = new TestMember(home, "2", SECRET)) {
+            voter.etcd.found(voter.address);
+            long cluster = cluster(voter);
+            Bytes key = Bytes.utf8("key");
+            Txn put = new Txn(List.of(), List.of(new Txn.Op.Put(key, key, 0)), List.of());
+            assertThat(voter.connection.kv().txn(put, TIMEOUT))
+                    .isInstanceOf(KvReply.Answered.class);
+            Members added =
+                    until(
+                            () -> voter.connection.cluster().addLearner(learner.peerUrl(), TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            learner.etcd.join(learner.address, added.members());
+            assertThat(status(learner).learner()).isTrue();
+            assertThat(voter.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
+
+            assertThat(learner.etcd.standAlone(/* learner= */ true)).isTrue();
+            assertThat(cluster(learner)).isEqualTo(cluster);
+            // The promotion must also survive a restart.
+            PosixKill.Sent _ = PosixKill.signal(learner.pid(), PosixKill.SIGKILL);
+
+            Members recovered =
+                    until(
+                            () -> learner.connection.cluster().members(TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            assertThat(recovered.members())
+                    .extracting(EtcdMember::name, EtcdMember::learner)
+                    .containsExactly(tuple(learner.id.value(), false));
+            assertThat(learner.connection.kv().range(new KeyRange.Key(key), TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            KvReply.Answered.class,
+                            read -> assertThat(((RangeAnswer) read.value()).kvs()).hasSize(1));
+        }
+    }
+
+    @Test
+    void aLogInAnUnknownFormatIsNotChanged() throws IOException {
+        Path log =
+                Files.createDirectories(home.resolve("member/wal"))
+                        .resolve("0000000000000000-0000000000000000.wal");
+        byte[] content = {8, 0, 0, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
+        Files.write(log, content);
+
+        assertThatThrownBy(() -> LearnerPromotion.promote(home))
+                .hasMessageContaining("invalid record at offset 0");
+        assertThat(log).hasBinaryContent(content);
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.tamada.agent.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.cluster.Departures;
+import java.util.TreeSet;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -144,6 +146,14 @@ class ChangesTest implements Changes.Causes {
         assertThat(newsAt(61)).containsExactly("failover b", "leader_changed b");
         assertThat(newsAt(2000)).containsExactly("replica_removed a");
         assertThat(log.json()).contains("a is off").doesNotContain("hidden");
+    }
+
+    @Test
+    void aMemberThatHasLeftIsRemovedAndNeverUnhealthy() {
+        leads("a", 1);
+        view = view.withDepartures(new Departures(new TreeSet<>(List.of("b")), new TreeSet<>()));
+        assertThat(newsAt(1)).containsExactly("replica_removed b");
+        assertThat(log.told().members()).containsOnlyKeys("a");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.agent.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.agent.run.OperatorRequest;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.membership.NodeId;
@@ -30,7 +31,8 @@ class MajorityLostTest {
         private boolean answers;
 
         /// What `--force-new-cluster` does when a learner stands in the last snapshot.
-        private boolean standAlone() {
+        private boolean standAlone(boolean learner) {
+            assertThat(learner).isFalse();
             members.removeIf(member -> !member.learner() && !member.equals(OWN));
             answers = true;
             return true;
@@ -92,7 +94,13 @@ class MajorityLostTest {
     void aLearnerThatOutlivesTheOthersInTheSnapshotHasToJoinAnewToo() throws Exception {
         Etcd etcd = new Etcd();
         OperatorRequest.Answer answer =
-                new MajorityLost(etcd, etcd::standAlone, new Files(), SELF).standAlone(false);
+                new MajorityLost(
+                                etcd,
+                                etcd::standAlone,
+                                new Files(),
+                                SELF,
+                                member -> "db" + member.id())
+                        .standAlone(false);
         assertThat(answer.done()).as(answer.words()).isTrue();
         assertThat(etcd.members).containsExactly(OWN);
     }

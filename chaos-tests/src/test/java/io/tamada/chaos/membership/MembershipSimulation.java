@@ -4,6 +4,7 @@ import static io.tamada.chaos.membership.World.HOUR;
 import static io.tamada.chaos.membership.World.MINUTE;
 import static io.tamada.chaos.membership.World.SECOND;
 
+import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.MembershipRule;
 import io.tamada.core.membership.MembershipSettings;
 import java.time.Duration;
@@ -80,6 +81,9 @@ final class MembershipSimulation {
             happen();
             clear();
             settle(LIMIT);
+            if (alive().size() == 2 && world.etcd.records.size() == 2) {
+                switchOver();
+            }
             world.leap(world.between(0, LONGEST_REST));
             world.say("--- " + alive().size() + " nodes, after a rest");
             if (world.happens(30)) {
@@ -163,6 +167,40 @@ final class MembershipSimulation {
         }
     }
 
+    /// The primary of two nodes changes, and the only vote has to follow it.
+    private void switchOver() {
+        for (int round = 0; round < 2; round++) {
+            SimNode primary = any();
+            world.primary = primary;
+            world.fault(primary + " becomes the primary");
+            if (world.happens(50)) {
+                go(world.between(0, 10 * SECOND));
+                storm(world.between(0, 10 * MINUTE));
+                clear();
+                settle(LIMIT);
+            } else {
+                long _ = inTime("the vote moves");
+            }
+        }
+        world.primary = null;
+    }
+
+    /// The operator runs `tamada leave NAME`. The machine may be switched on again afterwards.
+    private void removeByCommand(SimNode node) {
+        go(world.between(10 * SECOND, 5 * MINUTE));
+        world.fault(node + " is removed by the operator");
+        world.etcd.ban(node.id());
+        if (world.happens(50)) {
+            go(world.between(0, 2 * MINUTE));
+            world.fault(node + " is switched on again");
+            world.nodes.add(node);
+            node.start();
+            go(world.between(0, 2 * MINUTE));
+            node.stop();
+            world.nodes.remove(node);
+        }
+    }
+
     private void join(boolean calm) {
         int more = !calm && world.happens(50) ? 2 : 1;
         for (int i = 0; i < more; i++) {
@@ -210,6 +248,9 @@ final class MembershipSimulation {
         if (forGood) {
             world.nodes.remove(node);
             world.gone.add(node);
+            if (world.happens(40)) {
+                removeByCommand(node);
+            }
             if (world.happens(70)) {
                 go(world.between(0, 20 * MINUTE));
                 SimNode other = newNode(FIRST_FOUNDERS);
@@ -380,6 +421,19 @@ final class MembershipSimulation {
                 return "etcd has an old address of " + member.node;
             } else if (!member.learner) {
                 votes++;
+            }
+        }
+        for (NodeId node : world.etcd.records.keySet()) {
+            if (world.etcd.isBanned(node)) {
+                return "a node that the operator has removed still has a record";
+            }
+        }
+        if (world.primary != null) {
+            for (SimNode node : all) {
+                SimEtcd.Voter member = world.etcd.memberOf(node);
+                if (member == null || member.learner == (node == world.primary)) {
+                    return "the only vote of two nodes is not the primary's";
+                }
             }
         }
         int wanted = Math.min(all.size(), MembershipSettings.MOST_VOTERS);

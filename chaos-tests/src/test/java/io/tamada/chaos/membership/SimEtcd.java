@@ -1,5 +1,7 @@
 package io.tamada.chaos.membership;
 
+import java.util.TreeSet;
+import java.util.Set;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
@@ -42,6 +44,7 @@ final class SimEtcd {
     private final World world;
     private final TreeMap<Long, Voter> members = new TreeMap<>();
     final TreeMap<NodeId, NodeRecord> records = new TreeMap<>();
+    private final Set<NodeId> banned = new TreeSet<>();
     private long clusterId;
     private long foundedAt;
     private long nextId = 1;
@@ -101,6 +104,16 @@ final class SimEtcd {
         member.name = member.node.id().value();
         member.clientUrl = member.node.clientUrl();
         listed = null;
+    }
+
+    /// What `tamada leave NAME` writes.
+    void ban(NodeId node) {
+        banned.add(node);
+        records.computeIfPresent(node, (_, record) -> record.leaving());
+    }
+
+    boolean isBanned(NodeId node) {
+        return banned.contains(node);
     }
 
     // --- who talks to whom ---
@@ -242,6 +255,9 @@ final class SimEtcd {
         if (follows(leading) < voters() || hasNewConnections(leading)) {
             return new Reply.Refused<>("unhealthy cluster");
         }
+        if (isBanned(node.id())) {
+            throw new Violation(node + " was removed by the operator and is added again");
+        }
         Voter member = add(node, url, world.mistake != Mistake.ADDS_VOTERS);
         checkQuorum("adding " + node);
         world.say("etcd: " + node + " added as " + member.id);
@@ -284,7 +300,12 @@ final class SimEtcd {
         long least =
                 member.learner ? 4 * World.MINUTE : MembershipSimulation.SILENCE.toNanos() * 9 / 10;
         boolean hasMoved = member.learner && !member.peerUrl.equals(member.node.peerUrl());
-        if (lives && silence < least && !hasMoved) {
+        boolean yieldsVote =
+                !member.learner
+                        && members.size() == 2
+                        && world.primary != null
+                        && world.primary != member.node;
+        if (lives && silence < least && !hasMoved && !yieldsVote && !isBanned(member.node.id())) {
             throw new Violation(
                     member.node
                             + " is removed "
@@ -344,6 +365,7 @@ final class SimEtcd {
             long silence = world.now() - node.lastHealthy();
             if (node.id().equals(record.id())
                     && !node.leaves()
+                    && !isBanned(node.id())
                     && silence < MembershipSimulation.SILENCE.toNanos() * 9 / 10) {
                 throw new Violation(node + " is forgotten and lives");
             }

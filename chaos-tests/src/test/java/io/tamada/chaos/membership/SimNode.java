@@ -252,7 +252,7 @@ final class SimNode {
                 true,
                 leaves,
                 null,
-                PRIMARY,
+                world.primary == null ? PRIMARY : new MemberName(world.primary.toString()),
                 List.of());
     }
 
@@ -498,6 +498,9 @@ final class SimNode {
             return ask(
                     timeout,
                     () -> {
+                        if (world.etcd.isBanned(record.id())) {
+                            return done(false);
+                        }
                         world.etcd.records.put(record.id(), record);
                         return done(true);
                     });

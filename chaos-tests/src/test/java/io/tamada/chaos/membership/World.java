@@ -30,6 +30,9 @@ final class World {
     private final Deque<String> lines = new ArrayDeque<>();
     private final boolean echo;
 
+    /// The node that runs the primary; null while that is somebody who is in nobody's way.
+    @Nullable SimNode primary;
+
     /// Of a hundred messages so many are lost.
     int lossPercent;
 

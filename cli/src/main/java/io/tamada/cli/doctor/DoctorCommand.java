@@ -1,5 +1,6 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.agent.node.NodeVolume;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.SettingsResult;
@@ -69,9 +70,14 @@ public final class DoctorCommand extends StoreCommand {
                         "echo manual >" + start);
             }
         }
-        node.etcd(settings.etcd3());
-        node.votes(EtcdVotes.read(settings));
-        ClusterView view = view(settings, scope, diagnosis);
+        EtcdVotes votes = EtcdVotes.read(settings);
+        boolean managedEtcd =
+                votes == null
+                        ? agent != null && NodeVolume.hasNode(NodeVolume.of(agent))
+                        : votes.ofNodes();
+        node.etcd(settings.etcd3(), managedEtcd);
+        node.votes(votes);
+        ClusterView view = view(settings, scope, diagnosis, managedEtcd);
         if (view != null) {
             cluster(settings, scope, view, diagnosis);
             if (view.config() != null && view.config().pooling().enabled()) {
@@ -127,14 +133,17 @@ public final class DoctorCommand extends StoreCommand {
     }
 
     private static @Nullable ClusterView view(
-            StoreSettings settings, String scope, Diagnosis diagnosis) {
+            StoreSettings settings, String scope, Diagnosis diagnosis, boolean managedEtcd) {
         try {
             return StoreOptions.read(settings, scope).view();
         } catch (StoreOptions.Failure failure) {
             diagnosis.fail(
                     "etcd",
                     String.valueOf(failure.getMessage()),
-                    "a majority of its members must run and reach each other");
+                    "a majority of its members must run and reach each other"
+                            + (managedEtcd
+                                    ? "; if they are permanently lost, run tamada recover-etcd on one remaining node"
+                                    : ""));
             return null;
         }
     }

@@ -180,9 +180,9 @@ final class MemberChecks {
                                 diagnosis.warn(
                                         name,
                                         left + "; no agent of that name is in etcd",
-                                        "start its agent, or look why it hangs; a member that is"
-                                                + " gone for good is forgotten after a week, its"
-                                                + " slot after member_slots_ttl"));
+                                        "start its agent, or find out why it hangs; if the member is"
+                                                + " permanently lost, run: tamada leave "
+                                                + name));
     }
 
     void member(ClusterView view, String name, Said said) {
@@ -191,7 +191,9 @@ final class MemberChecks {
             diagnosis.fail(
                     name,
                     "its API does not answer: " + said.silence(),
-                    "is the agent running there, and is restapi.connect_address right?");
+                    "is the agent running there? If the machine has a new address, correct"
+                            + " restapi.connect_address and postgresql.connect_address there and"
+                            + " restart the service");
             return;
         }
         String state = status.path("state").asText();

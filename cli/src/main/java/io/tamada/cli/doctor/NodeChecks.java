@@ -49,18 +49,22 @@ final class NodeChecks {
 
     private final Diagnosis diagnosis;
 
+    /// Whether the nodes run etcd themselves, so that the user does not maintain `etcd3.hosts`.
+    private boolean managedEtcd;
+
     NodeChecks(Diagnosis diagnosis) {
         this.diagnosis = diagnosis;
     }
 
     /// Each endpoint by itself, by readings that a majority has to confirm.
-    void etcd(Etcd3Settings settings) {
+    void etcd(Etcd3Settings settings, boolean managed) {
+        managedEtcd = managed;
         for (HostPort endpoint : settings.hosts()) {
             Etcd3Settings alone =
                     settings.withHosts(List.of(endpoint)).withSearch(Etcd3Settings.Search.NONE);
             endpoint("etcd " + endpoint, alone);
         }
-        if (settings.hosts().size() == 1) {
+        if (settings.hosts().size() == 1 && !managed) {
             diagnosis.warn(
                     "etcd",
                     "one endpoint alone is configured: while it is down, nobody who starts finds"
@@ -77,7 +81,15 @@ final class NodeChecks {
         if (votes == null) {
             return;
         }
-        if (votes.outliveOne()) {
+        for (String name : votes.unreachable()) {
+            diagnosis.warn("node " + name, "is unreachable", EtcdVotes.remedy(name));
+        }
+        if (votes.twoNodes() && votes.voters() == 1) {
+            diagnosis.warn(
+                    "votes",
+                    votes.text() + ": " + EtcdVotes.TWO_NODES,
+                    "add a third node for automatic failover");
+        } else if (votes.outliveOne()) {
             diagnosis.ok("votes", votes.text() + ", and it outlives the death of one");
         } else {
             diagnosis.warn(
@@ -85,6 +97,9 @@ final class NodeChecks {
                     votes.text() + ": while one more is down, nobody can lead",
                     votes.voters() >= 3
                             ? "bring the others back"
+                                    + (votes.ofNodes()
+                                            ? ", or remove a lost node with tamada leave NAME and add a new one"
+                                            : "")
                             : votes.ofNodes()
                                     ? "have three nodes; each gets its vote seconds after it has"
                                             + " come"
@@ -131,7 +146,10 @@ final class NodeChecks {
         diagnosis.fail(
                 about,
                 "does not answer: " + reason,
-                "start that member of etcd, or take it out of etcd3.hosts or etcd3.srv's records");
+                managedEtcd
+                        ? "start the node at that address or, if it is permanently lost, remove it"
+                                + " with tamada leave NAME"
+                        : "start that member of etcd, or take it out of etcd3.hosts or etcd3.srv's records");
     }
 
     /// @param read null when the file is no agent's.

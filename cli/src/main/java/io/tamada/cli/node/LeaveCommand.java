@@ -1,70 +1,47 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.node.OperatorRequest;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
-import io.tamada.postgres.os.FileFailure;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
-/// Tells the node of this machine or container to leave its cluster for good.
+/// Removes a node from its cluster permanently.
 @Command(
         name = "leave",
         description =
-                "Take this node out of its cluster for good: it hands over, the others forget it, and"
-                        + " it ends. Run it on the node.",
-        footer = {"", "Example: docker exec NODE tamada leave"})
-public final class LeaveCommand implements Callable<Integer> {
+                "Remove a node from the cluster permanently, with its etcd member and its"
+                        + " replication slot. Without NAME, the node of this machine steps down and"
+                        + " stops. With NAME, a node that is stopped or lost is removed; run this on"
+                        + " any other node.",
+        footer = {"", "Example: tamada leave db2", "Example: docker exec NODE tamada leave"})
+public final class LeaveCommand extends StoreCommand {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final int NAME_LIMIT = 255;
 
-    @Mixin private StoreOptions options = new StoreOptions();
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The name of a member that no longer runs. Default: this node.")
+    private @Nullable String name;
 
     @Override
-    public Integer call() throws InterruptedException {
-        Path volume = OperatorRequest.volumeHere(options.agent());
-        if (volume == null) {
-            return 2;
+    public void run(StoreOptions store) throws StoreOptions.Failure {
+        if (name == null) {
+            new LocalDeparture(store.agent(), this::say).run();
+        } else if (name.isBlank() || name.length() > NAME_LIMIT) {
+            // A script's unset variable must not remove the local node.
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "NAME: found %d characters, expected the name of a member, of 1 to %d characters"
+                            .formatted(name.strip().length(), NAME_LIMIT));
+        } else {
+            new MemberRemoval(store.settings(), this::say).run(name.strip());
         }
-        if (!System.getenv().getOrDefault("ETCD_HOSTS", "").isBlank()) {
-            System.err.println(
-                    "ETCD_HOSTS: this node has no etcd member that others count on; to take it out,"
-                            + " stop its container");
-            return 2;
-        }
-        OperatorRequest request = OperatorRequest.leave(volume);
-        if (request.isDone()) {
-            System.out.println(
-                    "it has left already; to bring it back, remove "
-                            + request.file()
-                            + " and start it anew");
-            return 0;
-        }
-        try {
-            request.ask(/* forced= */ false);
-            System.out.println("this node leaves; when it has, it ends");
-            OperatorRequest.Answer answer = request.awaitAnswer(PATIENCE);
-            if (answer == null) {
-                System.err.println(
-                        "it has not left yet, and goes on trying; its log says why. To call it off,"
-                                + " remove "
-                                + request.file());
-                return 1;
-            }
-            if (!answer.done()) {
-                request.forget();
-                System.err.println("it stays: " + answer.words());
-                return 1;
-            }
-            System.out.println(
-                    "it has left and stays away; to bring it back, remove " + request.file());
-            return 0;
-        } catch (IOException failure) {
-            System.err.println(FileFailure.text(failure));
-            return 1;
-        }
+    }
+
+    private void say(String line) {
+        print(line + "\n");
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.node.OperatorRequest;
+import io.tamada.agent.node.NodeVolume;
+import io.tamada.agent.run.OperatorRequest;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.postgres.os.FileFailure;
 import java.io.BufferedReader;
@@ -21,7 +22,11 @@ import picocli.CommandLine.Option;
                 "Go on with this node's etcd member alone, when a majority of the voters is lost for"
                         + " good. Run it on one node that is left. Nodes that are"
                         + " only cut off have to be stopped first: they would be a second cluster.",
-        footer = {"", "Example: docker exec --interactive --tty NODE tamada recover-etcd"})
+        footer = {
+            "",
+            "Example: tamada recover-etcd",
+            "Example: docker exec --interactive --tty NODE tamada recover-etcd"
+        })
 public final class RecoverEtcdCommand implements Callable<Integer> {
 
     @Option(
@@ -35,8 +40,12 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        Path volume = OperatorRequest.volumeHere(options.agent());
-        if (volume == null) {
+        Path volume = NodeVolume.of(options.agent());
+        if (!NodeVolume.hasNode(volume)) {
+            System.err.println(
+                    "found no node in "
+                            + volume
+                            + ", expected the volume of one (PGDATA's parent)");
             return 2;
         }
         if (!force && !isSure()) {

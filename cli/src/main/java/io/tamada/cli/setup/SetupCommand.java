@@ -1,5 +1,6 @@
 package io.tamada.cli.setup;
 
+import io.tamada.cli.node.VoteSettling;
 import io.tamada.cli.common.Dialogue;
 import io.tamada.cli.common.OperatorCommand;
 import io.tamada.cli.common.ShellWord;
@@ -90,6 +91,8 @@ public final class SetupCommand extends OperatorCommand {
                 new FirstStart(service, plan, this::say).run();
                 if (!plan.isFirst()) {
                     ProxySurvey.warnAboutNewMember(service.file(), this::warn);
+                    new VoteSettling(StoreOptions.of(service.file(), null).settings(), this::say)
+                            .afterNodeChange();
                 }
             }
             new ClosingText(plan, node.draft().settings(), service, node.servers())

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Members that were there and are not any more: an agent that is gone leaves no key, and a list of
-/// keys shows nothing in its place.
+/// keys shows nothing in its place. Members that have left the cluster are not among them.
 public final class AbsentMembers {
 
     /// Who led longer ago and is not there was taken away on purpose.
@@ -48,6 +48,7 @@ public final class AbsentMembers {
                 absent.put(slot, "the leader keeps its slot");
             }
         }
+        absent.keySet().removeIf(view::hasLeft);
         return absent;
     }
 

@@ -1,16 +1,10 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.run.SettingsMapping;
+import io.tamada.core.membership.EtcdMembership;
+import java.util.List;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
-import io.tamada.core.membership.EtcdMember;
-import io.tamada.core.port.EtcdCluster;
-import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
-import io.tamada.dcs.grpc.EtcdConnection;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Who votes in etcd, and whether that would outlive the death of one.
@@ -19,35 +13,42 @@ import org.jspecify.annotations.Nullable;
 /// @param answering how many of them answer; all, where etcd is run by others, who may be reached
 ///     elsewhere than they say.
 /// @param ofNodes whether the members are those of whole nodes (`tamada node`).
-public record EtcdVotes(int voters, int answering, boolean ofNodes) {
+/// @param unreachable the names of the nodes that do not answer.
+/// @param twoNodes whether exactly two nodes may run an etcd member.
+public record EtcdVotes(
+        int voters, int answering, boolean ofNodes, List<String> unreachable, boolean twoNodes) {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /// What a cluster of two nodes tolerates.
+    public static final String TWO_NODES =
+            "with two nodes, writes continue without the standby, but losing the primary requires"
+                    + " tamada recover-etcd on the standby";
+
+    public EtcdVotes {
+        unreachable = List.copyOf(unreachable);
+    }
 
     /// Null when etcd does not tell, as to a user without the right to ask.
     public static @Nullable EtcdVotes read(StoreSettings settings) {
-        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
-            EtcdCluster cluster = etcd.cluster();
-            return cluster.members(TIMEOUT) instanceof Reply.Done<Members>(Members members)
-                    ? of(members, member -> answers(cluster, member))
-                    : null;
-        } catch (IllegalArgumentException unusable) {
-            return null;
-        }
+        EtcdMembership membership = EtcdMembershipReader.read(settings);
+        return membership == null ? null : of(membership);
     }
 
-    static EtcdVotes of(Members members, java.util.function.Predicate<EtcdMember> answers) {
-        boolean ofNodes = members.members().stream().anyMatch(EtcdMember::isOfNode);
-        int answering = 0;
-        for (EtcdMember member : members.members()) {
-            answering += !member.learner() && (!ofNodes || answers.test(member)) ? 1 : 0;
-        }
-        return new EtcdVotes(members.voters(), answering, ofNodes);
+    public static EtcdVotes of(EtcdMembership etcd) {
+        return new EtcdVotes(
+                etcd.voters(),
+                etcd.answeringVoters(),
+                etcd.isManaged(),
+                etcd.unreachableNodes(),
+                etcd.candidates() == 2);
     }
 
-    private static boolean answers(EtcdCluster cluster, EtcdMember member) {
-        return !member.clientUrls().isEmpty()
-                && cluster.status(member.clientUrls().getFirst(), TIMEOUT)
-                        instanceof Reply.Done<Status>;
+    /// What to do about a node that does not answer.
+    public static String remedy(String name) {
+        return "start it or, if it is permanently lost, run: tamada leave " + name;
+    }
+
+    public static String unreachableLine(String name) {
+        return "The node %s is unreachable; %s".formatted(name, remedy(name));
     }
 
     public boolean outliveOne() {
@@ -67,7 +68,9 @@ public record EtcdVotes(int voters, int answering, boolean ofNodes) {
             return "";
         }
         if (!outliveOne()) {
-            return text() + (voters < 3 ? ", and three votes are needed" : "");
+            return text()
+                    + (voters < 3 ? ", and three votes are needed" : "")
+                    + (twoNodes && voters == 1 ? "; " + TWO_NODES : "");
         }
         return view.leader() != null && view.members().stream().noneMatch(Member::isStreaming)
                 ? "no standby streams yet"

@@ -1,5 +1,10 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.slot.SlotName;
+import java.time.Instant;
+import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.Map;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.FormatOption;
 import io.tamada.cli.common.StoreCommand;
@@ -68,6 +73,20 @@ public final class ListCommand extends StoreCommand {
 
     private static String warning(@Nullable EtcdVotes votes, StoreOptions.Cluster cluster) {
         String why = votes == null ? "" : votes.whyNoDeathYet(cluster.view());
-        return why.isEmpty() ? "" : " Not safe yet, one death could stop it: " + why + "\n";
+        StringBuilder text = new StringBuilder();
+        if (!why.isEmpty()) {
+            text.append(" Not safe yet, one death could stop it: ").append(why).append('\n');
+        }
+        Map<String, String> absent = new TreeMap<>();
+        Stream.concat(
+                        AbsentMembers.of(cluster.view(), List.of(), Instant.now())
+                                .keySet()
+                                .stream(),
+                        votes == null ? Stream.empty() : votes.unreachable().stream())
+                .forEach(name -> absent.put(SlotName.of(name), name));
+        for (String name : absent.values()) {
+            text.append(' ').append(EtcdVotes.unreachableLine(name)).append('\n');
+        }
+        return text.toString();
     }
 }

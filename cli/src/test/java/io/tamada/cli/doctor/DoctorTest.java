@@ -290,7 +290,20 @@ class DoctorTest {
     })
     void anEtcdThatOneMoreDeathWouldSilenceIsAWarning(
             int voters, int answering, boolean ofNodes, String grade, String words) {
-        new NodeChecks(diagnosis).votes(new EtcdVotes(voters, answering, ofNodes));
+        new NodeChecks(diagnosis)
+                .votes(new EtcdVotes(voters, answering, ofNodes, List.of(), false));
         assertThat(diagnosis.text()).startsWith(grade).contains(words);
+    }
+
+    @Test
+    void anUnreachableNodeIsNamedWithTheCommandThatRemovesIt() {
+        new NodeChecks(diagnosis).votes(new EtcdVotes(3, 2, true, List.of("db2"), false));
+        assertThat(diagnosis.text()).contains("tamada leave db2");
+    }
+
+    @Test
+    void twoNodesAreToldWhatLosingThePrimaryRequires() {
+        new NodeChecks(diagnosis).votes(new EtcdVotes(1, 1, true, List.of(), true));
+        assertThat(diagnosis.text()).startsWith("WARN").contains("tamada recover-etcd");
     }
 }

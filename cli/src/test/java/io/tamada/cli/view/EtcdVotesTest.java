@@ -2,11 +2,13 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.tamada.core.membership.EtcdMembership;
 import io.tamada.cli.Sights;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.membership.EtcdMember;
-import io.tamada.core.port.EtcdCluster.Members;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,14 @@ class EtcdVotesTest {
         for (int i = 1; i <= voters + learners; i++) {
             all.add(member("%032x".formatted(i), i, i > voters));
         }
-        return EtcdVotes.of(new Members(1, all), member -> member.id() > silent);
+        return EtcdVotes.of(
+                new EtcdMembership(
+                        all,
+                        all.stream()
+                                .map(EtcdMember::id)
+                                .filter(id -> id > silent)
+                                .collect(Collectors.toSet()),
+                        List.of()));
     }
 
     @Test
@@ -57,8 +66,10 @@ class EtcdVotesTest {
     void whoIsAloneAndWhoseEtcdIsRunByOthersIsToldNothing() {
         assertThat(ofNodes(1, 0, 0).whyNoDeathYet(ALONE)).isEmpty();
         EtcdVotes others =
-                EtcdVotes.of(new Members(1, List.of(member("etcd-1", 1, false))), _ -> false);
-        assertThat(others).isEqualTo(new EtcdVotes(1, 1, false));
+                EtcdVotes.of(
+                        new EtcdMembership(
+                                List.of(member("etcd-1", 1, false)), Set.of(1L), List.of()));
+        assertThat(others).isEqualTo(new EtcdVotes(1, 1, false, List.of(), false));
         assertThat(others.whyNoDeathYet(TWO)).isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.core.cluster;
 
+import io.tamada.core.slot.SlotName;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param claimedTimeline the newest timeline that a leader has set out to begin, whatever came of
 ///     it; null when none has.
 /// @param rebuilding the member that replaces its data at the moment, or null.
+/// @param departures the members that have left the cluster permanently.
 @RecordBuilder
 public record ClusterView(
         long revision,
@@ -36,7 +38,8 @@ public record ClusterView(
         @Nullable FailoverRequest failover,
         FailsafeMembers failsafe,
         @Nullable Timeline claimedTimeline,
-        @Nullable MemberName rebuilding)
+        @Nullable MemberName rebuilding,
+        Departures departures)
         implements ClusterViewBuilder.With {
 
     public static final ClusterView EMPTY =
@@ -54,7 +57,8 @@ public record ClusterView(
                     null,
                     FailsafeMembers.NONE,
                     null,
-                    null);
+                    null,
+                    Departures.NONE);
 
     public ClusterView {
         members = List.copyOf(members);
@@ -72,6 +76,17 @@ public record ClusterView(
             }
         }
         return null;
+    }
+
+    /// Whether this member has left the cluster permanently, and no member has taken its name.
+    ///
+    /// @param name of a member, or of its slot.
+    public boolean hasLeft(String name) {
+        if (!departures.includes(name)) {
+            return false;
+        }
+        String slot = SlotName.of(name);
+        return members.stream().noneMatch(member -> SlotName.of(member.name()).equals(slot));
     }
 
     /// How far the leader is known to be.

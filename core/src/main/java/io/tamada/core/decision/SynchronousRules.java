@@ -70,7 +70,8 @@ final class SynchronousRules {
                         memory.awaited(seen.now(), Plans.loopWait(seen)),
                         SyncCandidates.Measure.of(
                                 seen.config().postgres().parameters().get("synchronous_commit")),
-                        view.rebuilding());
+                        view.rebuilding(),
+                        view::hasLeft);
         SyncStep step =
                 SyncTransition.next(
                         new SyncTransition.Facts(

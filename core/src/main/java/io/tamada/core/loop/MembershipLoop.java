@@ -98,6 +98,7 @@ public final class MembershipLoop {
     private final KnownNodes knownNodes;
     private final AbsenceWatch watch;
     private final MembershipTurn turn;
+    private final RecoveryWatch recovery;
 
     private BeginningFacts.Trace trace = BeginningFacts.Trace.NONE;
     private @Nullable KnownCluster known;
@@ -132,6 +133,7 @@ public final class MembershipLoop {
         this.knownNodes = new KnownNodes(ports.locations(), ports.greeters());
         this.watch = new AbsenceWatch(settings.silenceBeforeRemoval());
         this.turn = new MembershipTurn(ports, settings, planners.all());
+        this.recovery = new RecoveryWatch(ports.cluster());
         switch (ports.files().read()) {
             case NodeFiles.Memory.None _ -> {}
             case NodeFiles.Memory.Known(KnownCluster cluster) -> {
@@ -151,9 +153,20 @@ public final class MembershipLoop {
         ThisNode me = thisNode.get();
         meet(me);
         BeginningFacts.Disk disk = disk();
+        recovery.poll(known);
         readMembers(me, disk);
+        if (recovery.isSuperseded(members)) {
+            return stopSuperseded(me);
+        }
         BeginningFacts facts = facts(me, disk);
         BeginningPlan own = planners.own().apply(facts);
+        if (recovery.delaysStart(ports.etcd().observe().running(), ports.time().now())
+                && own.way() instanceof Way.GoOn) {
+            own =
+                    new BeginningPlan(
+                            new MembershipStep(MembershipRule.AWAITS_LEARNER, "", List.of()),
+                            new Way.Wait());
+        }
         follow(own, me);
 
         MembershipStep told = own.step();
@@ -168,7 +181,8 @@ public final class MembershipLoop {
                 hurried |=
                         result.changed()
                                 || result.step().rule() == MembershipRule.LEARNER_AWAITED
-                                || lacksVotesAtFirst(members);
+                                || lacksVotesAtFirst(members)
+                                || awaitsOnlyVote(me, members);
                 if (!isOnItsWay(own) && result.step().rule() != MembershipRule.NOT_OUR_TURN) {
                     told = result.step();
                 }
@@ -180,6 +194,33 @@ public final class MembershipLoop {
         publish(me, told);
         ports.journal().decided(told);
         return hurried ? SHORT_PAUSE : PAUSE;
+    }
+
+    /// Lets another node manage the membership at once. Called when this node shuts down.
+    public void resign() {
+        turn.giveBack();
+    }
+
+    /// From the next cycle on the recovered etcd answers, and the usual rules make this node
+    /// rejoin.
+    private Duration stopSuperseded(ThisNode me) {
+        ports.etcd().stop();
+        members = null;
+        MembershipStep step = new MembershipStep(MembershipRule.SUPERSEDED, "", List.of());
+        publish(me, step);
+        ports.journal().decided(step);
+        return SHORT_PAUSE;
+    }
+
+    /// Whether this is the primary's node in a cluster of two, and the standby's node still votes.
+    private static boolean awaitsOnlyVote(ThisNode me, Members read) {
+        return me.name().equals(me.primary())
+                && read.members().size() == 2
+                && read.members().stream()
+                        .anyMatch(
+                                member ->
+                                        !member.learner()
+                                                && !member.name().equals(me.id().value()));
     }
 
     private static boolean isOnItsWay(BeginningPlan own) {
@@ -288,7 +329,8 @@ public final class MembershipLoop {
         return 0;
     }
 
-    /// Our own member first, then the voters, then whoever says that it is in the cluster.
+    /// Our own member first, then the voters, then the learners, which may be promoted at any time.
+    /// While etcd does not answer, also every node that says that it is in the cluster.
     private List<String> clientUrls(ThisNode me, BeginningFacts.Disk disk, long wanted) {
         LinkedHashSet<String> urls = new LinkedHashSet<>();
         List<EtcdMember> listed =
@@ -307,8 +349,9 @@ public final class MembershipLoop {
                 urls.addAll(member.clientUrls());
             }
         }
+        listed.forEach(member -> urls.addAll(member.clientUrls()));
         for (Greeting other : knownNodes.met()) {
-            if (other.etcdClusterId() == wanted) {
+            if (members == null && other.etcdClusterId() == wanted) {
                 urls.add(EtcdUrls.client(other.address(), settings.tls()));
             }
         }
@@ -447,7 +490,8 @@ public final class MembershipLoop {
                 && record.saysTheSameAs(written)) {
             return true;
         }
-        if (ports.records().write(record, TIMEOUT) instanceof Reply.Done<Boolean>) {
+        if (ports.records().write(record, TIMEOUT) instanceof Reply.Done<Boolean>(Boolean accepted)
+                && accepted) {
             written = record;
             writtenAt = now;
             return true;

@@ -82,6 +82,10 @@ final class MembershipTurn {
         if (plan.change() instanceof MembershipChange.Nothing) {
             return new Result(plan.step(), false);
         }
+        if (plan.change() instanceof MembershipChange.GiveTurnBack) {
+            giveBack();
+            return new Result(plan.step(), false);
+        }
         // The answer may come late, and then another node has the turn.
         if (turnUntil == null
                 || ports.time().now().plus(TIMEOUT.multipliedBy(2)).isAtOrAfter(turnUntil)) {
@@ -148,7 +152,8 @@ final class MembershipTurn {
 
     private Reply<?> act(MembershipChange change) {
         return switch (change) {
-            case MembershipChange.Nothing _ -> new Reply.Done<>(false);
+            case MembershipChange.Nothing _, MembershipChange.GiveTurnBack _ ->
+                    new Reply.Done<>(false);
             case MembershipChange.AddLearner(NodeId node, String url) -> {
                 tried.merge(node, 1, Integer::sum);
                 yield ports.cluster().addLearner(url, TIMEOUT);

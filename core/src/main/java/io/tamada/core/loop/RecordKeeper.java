@@ -265,7 +265,7 @@ final class RecordKeeper {
                 old.members()
                         .forEach(
                                 (name, url) -> {
-                                    if (members.containsKey(name)) {
+                                    if (members.containsKey(name) || view.hasLeft(name)) {
                                         return;
                                     }
                                     Monotonic at = awaySince.computeIfAbsent(name, _ -> now);

@@ -160,10 +160,10 @@ public final class BeginningPlanner {
         if (members != null) {
             return beside(members, address);
         }
-        List<NodeId> inCluster =
+        List<String> inCluster =
                 facts.met().stream()
                         .filter(other -> other.etcdClusterId() != 0)
-                        .map(Greeting::id)
+                        .map(other -> other.name().value())
                         .toList();
         if (!inCluster.isEmpty()) {
             return say(

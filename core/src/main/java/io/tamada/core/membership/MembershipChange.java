@@ -5,6 +5,9 @@ public sealed interface MembershipChange {
 
     record Nothing() implements MembershipChange {}
 
+    /// The next change has to be made by another node.
+    record GiveTurnBack() implements MembershipChange {}
+
     record AddLearner(NodeId node, String peerUrl) implements MembershipChange {}
 
     record Promote(long memberId) implements MembershipChange {}

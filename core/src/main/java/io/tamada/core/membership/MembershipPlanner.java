@@ -71,6 +71,7 @@ public final class MembershipPlanner {
                         this::leaving,
                         this::dataLost,
                         this::supplanted,
+                        this::twoNodes,
                         this::learnerOn,
                         this::silent,
                         this::adding,
@@ -115,6 +116,57 @@ public final class MembershipPlanner {
             }
         }
         return null;
+    }
+
+    /// Two voters stop when either one fails. With two nodes the only vote is therefore on the
+    /// primary's node, and the standby runs a learner. etcd cannot demote a voter: the primary's
+    /// member is promoted, then the other one is removed and joins again. The primary's node makes
+    /// all of these changes, because only that node knows for certain that it holds the leader
+    /// lock.
+    private @Nullable MembershipPlan twoNodes() {
+        List<NodeSight> pair = facts.nodes().stream().filter(this::competesForVote).toList();
+        if (pair.size() != 2 || facts.members().size() != 2) {
+            return null;
+        }
+        boolean firstLeads = pair.getFirst().record().name().equals(facts.primary());
+        if (firstLeads == pair.getLast().record().name().equals(facts.primary())) {
+            return null;
+        }
+        NodeSight primary = firstLeads ? pair.getFirst() : pair.getLast();
+        MemberSight stays = memberOf(primary);
+        MemberSight goes = memberOf(firstLeads ? pair.getLast() : pair.getFirst());
+        if (stays == null || goes == null || goes.member().learner() || !stays.answers()) {
+            return null;
+        }
+        MembershipChange next;
+        if (!isSelf(primary)) {
+            next = new MembershipChange.GiveTurnBack();
+        } else if (stays.member().learner()) {
+            if (newestIndex() - stays.raftIndex() > CAUGHT_UP) {
+                holdBack(MembershipRule.LEARNER_AWAITED, named(primary));
+                return null;
+            }
+            next = new MembershipChange.Promote(stays.member().id());
+        } else if (goes.leads()) {
+            // Removing etcd's leader would cost an election, during which no lease is renewed.
+            next =
+                    new MembershipChange.MoveLeader(
+                            goes.member().clientUrls().getFirst(), stays.member().id());
+        } else {
+            next = new MembershipChange.Remove(goes.member().id());
+        }
+        return change(
+                MembershipRule.VOTE_FOLLOWS_PRIMARY,
+                "from " + named(goes) + " to " + named(primary),
+                List.of("the cluster has two nodes", "the primary is " + facts.primary()),
+                next);
+    }
+
+    private boolean competesForVote(NodeSight node) {
+        return !node.record().leaves()
+                && (memberOf(node) != null
+                        || (node.record().wantsVote()
+                                && node.silentFor().compareTo(PLACE_PATIENCE) < 0));
     }
 
     private @Nullable MembershipPlan leaderAway() {
@@ -212,18 +264,26 @@ public final class MembershipPlanner {
         return null;
     }
 
-    /// The same place, another identity: the disk has gone, and with it the old node. That it has
-    /// only moved is said by its own record, which would be fresh.
+    /// Another identity has the same address or the same name: the old node's disk or machine has
+    /// been replaced. If the node had only moved, its own record would be fresh.
     private @Nullable MembershipPlan supplanted() {
         for (NodeSight node : facts.nodes()) {
             NodeSight successor = isSelf(node) ? null : successorOf(node);
             MemberSight member = memberOf(node);
-            if (successor == null || (member != null && member.answers())) {
+            if (member != null && member.answers()) {
+                continue;
+            }
+            if (successor == null) {
+                if (member != null && isReplaced(node)) {
+                    holdBack(
+                            MembershipRule.REPLACEMENT_WAITS,
+                            named(node) + "; to remove it now, run: " + leaveCommand(node));
+                }
                 continue;
             }
             List<String> evidence =
                     List.of(
-                            successor.record().id() + " answers at its address and port",
+                            "the new node " + named(successor) + " has its name or its address",
                             "its record has not been written for " + words(node.silentFor()));
             if (member == null) {
                 return change(
@@ -240,6 +300,10 @@ public final class MembershipPlanner {
         return null;
     }
 
+    private boolean isReplaced(NodeSight node) {
+        return node.record().isReplacedIn(facts.nodes().stream().map(NodeSight::record).toList());
+    }
+
     private @Nullable NodeSight successorOf(NodeSight node) {
         if (node.silentFor().compareTo(PLACE_PATIENCE) < 0) {
             return null;
@@ -247,11 +311,13 @@ public final class MembershipPlanner {
         NodeAddress place = node.record().address();
         for (NodeSight other : facts.nodes()) {
             NodeAddress address = other.record().address();
+            boolean samePlace =
+                    address.host().equals(place.host())
+                            && address.apiPort() == place.apiPort()
+                            && address.etcdPeerPort() == place.etcdPeerPort();
             if (!other.equals(node)
                     && other.isFresh()
-                    && address.host().equals(place.host())
-                    && address.apiPort() == place.apiPort()
-                    && address.etcdPeerPort() == place.etcdPeerPort()) {
+                    && (samePlace || other.record().name().equals(node.record().name()))) {
                 return other;
             }
         }
@@ -387,7 +453,11 @@ public final class MembershipPlanner {
                                 "it was added " + words(learner.knownFor()) + " ago"),
                         new MembershipChange.Remove(learner.member().id()));
             }
-            holdBack(MembershipRule.LEARNER_AWAITED, named(learner) + " does not answer yet");
+            holdBack(
+                    MembershipRule.LEARNER_AWAITED,
+                    named(learner)
+                            + " does not answer yet"
+                            + (neverStarted ? "" : ifLost(learner)));
             return null;
         }
         if (!isVoteUseful(othersWait)) {
@@ -430,7 +500,7 @@ public final class MembershipPlanner {
         for (MemberSight voter : voters) {
             String why =
                     !voter.answers()
-                            ? " does not answer"
+                            ? " does not answer" + ifLost(voter)
                             : voters.size() > 1 && voter.knownFor().compareTo(CONNECTED) < 0
                                     ? " has only just come"
                                     : null;
@@ -522,7 +592,16 @@ public final class MembershipPlanner {
     // --- words ---
 
     private static String named(NodeSight node) {
-        return node.record().name() + " (" + node.record().id() + ")";
+        return node.record().name().value();
+    }
+
+    private static String leaveCommand(NodeSight node) {
+        return "tamada leave " + named(node);
+    }
+
+    private String ifLost(MemberSight member) {
+        NodeSight node = nodeOf(member);
+        return node == null ? "" : "; if it is permanently lost, run: " + leaveCommand(node);
     }
 
     private String named(MemberSight member) {

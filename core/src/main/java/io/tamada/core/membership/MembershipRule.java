@@ -14,6 +14,9 @@ public enum MembershipRule {
     LEAVE_WAITS("D215", "a node that leaves is still needed: waiting"),
     SILENT("D220", "removing a node that is gone: absent, silent, and etcd says so"),
     SUPPLANTED("D230", "removing a node whose place another one has taken"),
+    REPLACEMENT_WAITS(
+            "D235",
+            "a node has been replaced; its etcd member is removed after two minutes of silence"),
     DATA_LOST("D240", "removing a member whose node has lost its data, to make it anew"),
     FORGOTTEN("D250", "removing what a node that has left had behind it"),
 
@@ -30,6 +33,9 @@ public enum MembershipRule {
 
     // D6: a node's own way into etcd.
     GOES_ON("D610", "running this node's etcd member"),
+    AWAITS_LEARNER(
+            "D612",
+            "this node is the only etcd voter: checking first that etcd was not recovered without it"),
     MISSED(
             "D615",
             "etcd has answered without this node's member: it is not started before that is sure"),
@@ -43,6 +49,9 @@ public enum MembershipRule {
     EARLIER_LIFE("D660", "this node has been in a cluster that it cannot find: waiting for it"),
     SETS_ASIDE("D670", "this node's etcd data are no longer wanted: moving them aside"),
     OTHER_CLUSTER("D675", "others are in another etcd cluster, and nothing proves them right"),
+    SUPERSEDED(
+            "D677",
+            "etcd was recovered on another node without this one: stopping the local etcd member"),
     DISK_UNUSABLE("D680", "etcd's directory cannot be used"),
     HAS_LEFT("D690", "this node has left the cluster"),
     AWAITS_CLUSTER("D695", "waiting for a node that is in a cluster: this one begins none"),
@@ -50,6 +59,7 @@ public enum MembershipRule {
     // D7: who moves.
     MOVED("D710", "a node has another address: telling etcd"),
     LEADER_MOVES("D720", "moving etcd's leader away from the PostgreSQL primary's node"),
+    VOTE_FOLLOWS_PRIMARY("D730", "moving the only etcd vote of two nodes to the primary's node"),
     ;
 
     private final String code;
@@ -89,6 +99,7 @@ public enum MembershipRule {
                     EARLIER_LIFE,
                     SETS_ASIDE,
                     OTHER_CLUSTER,
+                    SUPERSEDED,
                     DISK_UNUSABLE ->
                     true;
             default -> false;

@@ -27,4 +27,13 @@ public record MembershipStatus(
         members = List.copyOf(members);
         nodes = List.copyOf(nodes);
     }
+
+    /// The name of the node that runs an etcd member, or the member's address if that is not known.
+    public String nameOf(EtcdMember member) {
+        return nodes.stream()
+                .filter(node -> node.id().value().equals(member.name()))
+                .map(node -> node.name().value())
+                .findFirst()
+                .orElse("the etcd member at " + String.join(", ", member.peerUrls()));
+    }
 }

@@ -34,6 +34,31 @@ public record NodeRecord(
         return unreachable.stream().anyMatch(other -> other.id().equals(id));
     }
 
+    /// The same record, of a node that leaves the cluster permanently.
+    public NodeRecord leaving() {
+        return new NodeRecord(
+                id,
+                name,
+                address,
+                wantsVote,
+                /* leaves= */ true,
+                unreachable,
+                writtenAtEpochMillis);
+    }
+
+    /// Whether another node has the same name and has written its record more recently.
+    public boolean isReplacedIn(List<NodeRecord> records) {
+        return records.stream()
+                .anyMatch(
+                        other ->
+                                other.name.equals(name)
+                                        && !other.leaves
+                                        && !other.id.equals(id)
+                                        && (leaves
+                                                || other.writtenAtEpochMillis
+                                                        > writtenAtEpochMillis));
+    }
+
     /// Whether only the time of writing differs.
     public boolean saysTheSameAs(NodeRecord other) {
         return new NodeRecord(

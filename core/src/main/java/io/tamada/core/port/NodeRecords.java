@@ -12,6 +12,7 @@ public interface NodeRecords {
     /// the log.
     EtcdCluster.Reply<List<NodeRecord>> read(Duration timeout);
 
+    /// False when the node has been removed from the cluster; its record is not written then.
     EtcdCluster.Reply<Boolean> write(NodeRecord record, Duration timeout);
 
     /// Removes what a node that has left has behind it: its record, and its member key unless

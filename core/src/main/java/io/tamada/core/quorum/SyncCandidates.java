@@ -1,5 +1,6 @@
 package io.tamada.core.quorum;
 
+import java.util.function.Predicate;
 import io.tamada.core.cluster.ClusterConfig.Synchronous;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
@@ -57,6 +58,7 @@ public final class SyncCandidates {
     ///     long yet.
     /// @param measure how far a standby counts to have come.
     /// @param rebuilding the member that is to replace its data by a copy; null when none is.
+    /// @param hasLeft whether a member has left the cluster permanently.
     public static SyncTarget choose(
             Synchronous settings,
             MemberName leader,
@@ -65,7 +67,8 @@ public final class SyncCandidates {
             ServerStatus status,
             Set<String> awaited,
             Measure measure,
-            @Nullable MemberName rebuilding) {
+            @Nullable MemberName rebuilding,
+            Predicate<String> hasLeft) {
         SyncState ours = published != null && published.isLeader(leader) ? published : null;
         WhenEmpty whenEmpty = settings.strict() ? WhenEmpty.WAIT : WhenEmpty.COMMIT_ALONE;
         List<Candidate> candidates = new ArrayList<>();
@@ -91,7 +94,7 @@ public final class SyncCandidates {
         int count = Math.min(settings.nodeCount(), candidates.size());
         if (count == 0) {
             return settings.strict() && ours != null
-                    ? kept(ours, members, status, rebuilding)
+                    ? kept(ours, members, status, rebuilding, hasLeft)
                     : SyncTarget.nobody(whenEmpty);
         }
         List<Candidate> chosen =
@@ -209,14 +212,15 @@ public final class SyncCandidates {
     }
 
     /// In strict mode those who are gone stay: commits wait for them, and if they come back first
-    /// one of them may lead. Only who must not count any more is left out: by its tag, or because
-    /// its data are gone or about to be replaced by a copy, which need not have what it has
-    /// acknowledged.
+    /// one of them may lead. Only who must not count any more is left out: by its tag, because it
+    /// has left the cluster, or because its data are gone or about to be replaced by a copy, which
+    /// need not have what it has acknowledged.
     private static SyncTarget kept(
             SyncState ours,
             List<Member> members,
             ServerStatus status,
-            @Nullable MemberName rebuilding) {
+            @Nullable MemberName rebuilding,
+            Predicate<String> hasLeft) {
         List<String> standbys = new ArrayList<>();
         for (String name : ours.standbys()) {
             boolean banned =
@@ -227,7 +231,9 @@ public final class SyncCandidates {
                                                     && (m.tags().neverSynchronous()
                                                             || m.role() == MemberRole.UNINITIALIZED
                                                             || m.name().equals(rebuilding)));
-            if (!banned && !isShared(status, name, ours.standbys().size() - ours.quorum())) {
+            if (!banned
+                    && !hasLeft.test(name)
+                    && !isShared(status, name, ours.standbys().size() - ours.quorum())) {
                 standbys.add(name);
             }
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leading whether we led when this was noted.
 /// @param sameRoleSince since when that has not changed; null before the first note.
 /// @param claimedAt for a leader: by the slots it keeps for members, when one last claimed it.
-/// @param expired for a leader: slots of members that were absent for too long.
+/// @param expired for a leader: slots of members that have left or were absent for too long.
 /// @param idleSince since when a slot of the local server is not in use.
 /// @param copies which copies of logical slots are safe.
 public record SlotMemory(
@@ -67,6 +67,7 @@ public record SlotMemory(
             claimed.putAll(leading ? claimedAt : taken(view, now));
             gone.addAll(leading ? expired : new TreeSet<>());
             claim(claimed, gone, view, status, settings, now);
+            gone.addAll(claimed.keySet().stream().filter(view::hasLeft).toList());
             expire(claimed, gone, settings.memberTtl(), now);
         }
         return new SlotMemory(leads, since, claimed, gone, idle(status, now), copies);

@@ -151,7 +151,8 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
 
     private static @Nullable Notice whyUnwanted(SlotState slot, SlotFacts facts) {
         if (facts.memory().expired().contains(slot.name())) {
-            return new Notice(Reason.EXPIRED, slot.name());
+            String left = facts.view().hasLeft(slot.name()) ? ", whose member has left" : "";
+            return new Notice(Reason.EXPIRED, slot.name() + left);
         }
         Monotonic idle = facts.memory().idleSince().get(slot.name());
         Monotonic role = facts.memory().sameRoleSince();

@@ -279,6 +279,84 @@ class MembershipPlannerTest {
         assertThat(plan()).isEqualTo(new MembershipChange.MoveLeader("https://10.0.0.1:2379", 2));
     }
 
+    @Test
+    void aNewNodeThatWaitsForALostVoterNamesTheCommand() {
+        voter(1);
+        voter(2);
+        member(3, false, false, 0);
+        node(3);
+        node(4);
+
+        assertThat(step().rule()).isEqualTo(MembershipRule.ADDING_WAITS);
+        assertThat(step().words()).endsWith("tamada leave node3").doesNotContain(id(3).value());
+    }
+
+    @Test
+    void aNodeWithTheSameNameAtAnotherAddressReplacesTheOldNode() {
+        voter(1);
+        voter(2);
+        gone(3, List.of(), List.of(), Duration.ofMinutes(3));
+        NodeRecord replacement =
+                new NodeRecord(
+                        id(9),
+                        new MemberName("node3"),
+                        new NodeAddress("10.0.0.9", 8008, 5432, 2379, 2380),
+                        true,
+                        false,
+                        List.of(),
+                        1);
+        nodes.add(sight(replacement, Duration.ZERO, Absence.NONE));
+
+        assertThat(plan()).isEqualTo(new MembershipChange.Remove(3));
+    }
+
+    @Test
+    void theStandbyOfTwoNodesLosesItsVote() {
+        voter(1);
+        voter(2);
+        primary = new MemberName("node1");
+
+        assertThat(step().rule()).isEqualTo(MembershipRule.VOTE_FOLLOWS_PRIMARY);
+        assertThat(plan()).isEqualTo(new MembershipChange.Remove(2));
+    }
+
+    @Test
+    void theStandbyOfTwoNodesLeavesTheChangesToThePrimary() {
+        voter(1);
+        learner(2, 1_000_000);
+        primary = new MemberName("node2");
+
+        assertThat(plan()).isEqualTo(new MembershipChange.GiveTurnBack());
+    }
+
+    @Test
+    void aLearnerThatHasBecomeThePrimaryOfTwoNodesIsPromoted() {
+        learner(1, 1_000_000);
+        voter(2);
+        primary = new MemberName("node1");
+
+        assertThat(plan()).isEqualTo(new MembershipChange.Promote(1));
+    }
+
+    @Test
+    void twoVotersStayWhileAThirdNodeJoins() {
+        voter(1);
+        voter(2);
+        node(3);
+        primary = new MemberName("node1");
+
+        assertThat(plan()).isInstanceOf(MembershipChange.AddLearner.class);
+    }
+
+    @Test
+    void twoNodesWithTheVoteOnThePrimaryAreSteady() {
+        voter(1);
+        learner(2, 1_000_000);
+        primary = new MemberName("node1");
+
+        assertThat(step().rule()).isEqualTo(MembershipRule.STEADY);
+    }
+
     // --- facts ---
 
     private MembershipChange plan() {

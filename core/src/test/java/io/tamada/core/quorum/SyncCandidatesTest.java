@@ -39,6 +39,7 @@ class SyncCandidatesTest {
     private final List<Member> members = new ArrayList<>(List.of(standby(B), standby(C)));
     private SyncState published = published(0);
     private SynchronousMode mode = SynchronousMode.ON;
+    private final List<String> departed = new ArrayList<>();
     private boolean strict;
     private int nodeCount = 1;
     private long maximumLag = -1;
@@ -60,7 +61,8 @@ class SyncCandidatesTest {
                         connections),
                 awaited,
                 measure,
-                rebuilding);
+                rebuilding,
+                departed::contains);
     }
 
     /// PostgreSQL counts connections, not names.
@@ -262,6 +264,14 @@ class SyncCandidatesTest {
         members.remove(standby(C));
         members.add(Facts.member(C, MemberState.STOPPED, MemberRole.UNINITIALIZED, 1));
         assertThat(choose()).isEqualTo(SyncTarget.nobody(WhenEmpty.WAIT));
+    }
+
+    @Test
+    void inStrictModeAStandbyThatHasLeftTheClusterIsNotKept() {
+        strict = true;
+        published = published(0, "b", "c");
+        departed.add("b");
+        assertThat(choose()).isEqualTo(new SyncTarget(1, List.of("c"), WhenEmpty.WAIT));
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.tamada.dcs.codec;
 
+import java.util.TreeSet;
+import java.util.SortedSet;
+import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -80,7 +83,21 @@ public final class ClusterViewCodec {
                 .failsafe(failsafe(keys.get("failsafe")))
                 .claimedTimeline(claimed.of(keys.get("timeline")))
                 .rebuilding(rebuilding(keys.get("tamada/rebuild")))
+                .departures(
+                        new Departures(
+                                namesBelow("tamada/departed/", keys),
+                                namesBelow("tamada/removed/", keys)))
                 .build();
+    }
+
+    private static SortedSet<String> namesBelow(String prefix, Map<String, KeyValue> keys) {
+        SortedSet<String> names = new TreeSet<>();
+        for (String key : keys.keySet()) {
+            if (key.startsWith(prefix)) {
+                names.add(key.substring(prefix.length()));
+            }
+        }
+        return names;
     }
 
     private static @Nullable MemberName rebuilding(@Nullable KeyValue key) {

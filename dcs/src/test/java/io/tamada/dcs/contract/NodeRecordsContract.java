@@ -2,6 +2,10 @@ package io.tamada.dcs.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.port.ControlStore;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.Departures;
+import io.tamada.dcs.EtcdDepartures;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
@@ -88,7 +92,7 @@ public abstract class NodeRecordsContract {
         put("members/one", "{}");
         put("members/two", "{}");
         assertThat(value(ofB.forget(a, IN_TIME))).isTrue();
-        assertThat(keys()).containsExactly("members/two");
+        assertThat(keys()).containsExactly("members/two", "tamada/departed/one");
         assertThat(value(ofB.forget(a, IN_TIME))).isFalse();
     }
 
@@ -99,7 +103,40 @@ public abstract class NodeRecordsContract {
         value(ofB.write(record(B, "one", true), IN_TIME));
         put("members/one", "{}");
         assertThat(value(ofB.forget(before, IN_TIME))).isTrue();
-        assertThat(keys()).containsExactly("members/one", "tamada/nodes/" + B);
+        assertThat(keys())
+                .containsExactly("members/one", "tamada/nodes/" + B, "tamada/removed/" + A);
+    }
+
+    @Test
+    void aRemovedNodeIsMarkedAsLeavingAndCannotWriteItsRecordUntilItIsReadmitted() {
+        NodeRecord a = record(A, "db-1", true);
+        EtcdDepartures departures = new EtcdDepartures(etcd(), "service", scope);
+        value(ofA.write(a, IN_TIME));
+
+        assertThat(value(departures.remove(a.name(), List.of(a), IN_TIME))).isTrue();
+        assertThat(value(ofA.write(a, IN_TIME))).isFalse();
+        assertThat(value(ofB.read(IN_TIME))).containsExactly(a.leaving());
+        assertThat(view().hasLeft("db-1")).isTrue();
+        assertThat(view().hasLeft("db_1")).as("the name of its slot").isTrue();
+        assertThat(view().departures().removed()).containsExactly(A.value());
+
+        value(departures.readmit(a.name(), A.value(), IN_TIME));
+        assertThat(view().departures()).isEqualTo(Departures.NONE);
+        assertThat(value(ofA.write(a, IN_TIME))).isTrue();
+    }
+
+    @Test
+    void aMemberThatHasRegisteredAgainIsNotRemoved() {
+        put("members/one", "{}");
+        EtcdDepartures departures = new EtcdDepartures(etcd(), "service", scope);
+
+        assertThat(value(departures.remove(new MemberName("one"), List.of(), IN_TIME))).isFalse();
+        assertThat(keys()).containsExactly("members/one");
+    }
+
+    private ClusterView view() {
+        var sight = new PatroniControlStore(etcd(), "service", scope).read(IN_TIME);
+        return ((ControlStore.Sight.Seen) sight).view();
     }
 
     @Test

@@ -36,17 +36,27 @@ public final class MembershipPart {
         }
         json.writeArrayFieldStart("nodes");
         for (NodeRecord node : status.nodes()) {
+            if (node.isReplacedIn(status.nodes())) {
+                continue;
+            }
             json.writeStartObject();
             json.writeStringField("id", node.id().value());
             json.writeStringField("name", node.name().value());
             json.writeStringField("host", node.address().host());
             json.writeStringField("etcd", role(status, node));
             json.writeBooleanField("leaves", node.leaves());
-            json.writeNumberField("cannot_reach", node.unreachable().size());
+            json.writeNumberField("cannot_reach", unreachable(status, node));
             json.writeEndObject();
         }
         json.writeEndArray();
         json.writeEndObject();
+    }
+
+    /// A record may still name a node that has left the cluster since.
+    private static long unreachable(MembershipStatus status, NodeRecord node) {
+        return node.unreachable().stream()
+                .filter(lost -> status.nodes().stream().anyMatch(o -> o.id().equals(lost.id())))
+                .count();
     }
 
     /// Of its member of etcd.

@@ -1,4 +1,4 @@
-package io.tamada.agent.node;
+package io.tamada.agent.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

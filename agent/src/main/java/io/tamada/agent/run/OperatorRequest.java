@@ -1,7 +1,5 @@
-package io.tamada.agent.node;
+package io.tamada.agent.run;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.NodeDirectory;
 import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.os.FileFailure;
 import java.io.IOException;
@@ -38,27 +36,6 @@ public final class OperatorRequest {
         this.file = file;
     }
 
-    /// For commands that run beside the node: where it keeps its own files. When no node has ever
-    /// lived there that is said, and null returned.
-    ///
-    /// @param agent counts where it has the section `tamada.node`, and otherwise the environment.
-    public static @Nullable Path volumeHere(@Nullable AgentSettings agent) {
-        Path volume =
-                agent != null && agent.tamada().node() != null
-                        ? NodeDirectory.of(agent.postgresql().dataDirectory()).path()
-                        : NodeEnvironment.volume(
-                                Path.of(
-                                        System.getenv()
-                                                .getOrDefault(
-                                                        "PGDATA", NodeEnvironment.USUAL_DATA)));
-        if (Files.exists(volume.resolve(VolumeFiles.IDENTITY))) {
-            return volume;
-        }
-        System.err.println(
-                "found no node in " + volume + ", expected the volume of one (PGDATA's parent)");
-        return null;
-    }
-
     /// To leave the cluster for good. The answer stays once it is done, so that a node that has
     /// left does not come back by itself.
     public static OperatorRequest leave(Path volume) {
@@ -87,7 +64,7 @@ public final class OperatorRequest {
     }
 
     /// Whether the operator still waits for the answer.
-    boolean isWaitedFor(Duration patience) {
+    public boolean isWaitedFor(Duration patience) {
         try {
             return Files.getLastModifiedTime(file)
                     .toInstant()
@@ -98,7 +75,7 @@ public final class OperatorRequest {
     }
 
     /// Null when nobody asks.
-    @Nullable Boolean askedByForce() {
+    public @Nullable Boolean askedByForce() {
         return switch (text()) {
             case ASKED -> false;
             case FORCED -> true;
@@ -106,7 +83,7 @@ public final class OperatorRequest {
         };
     }
 
-    void answer(Answer answer) {
+    public void answer(Answer answer) {
         try {
             DurableFiles.replace(file, (answer.done() ? DONE : REFUSED) + answer.words() + "\n");
         } catch (IOException failure) {
@@ -115,7 +92,7 @@ public final class OperatorRequest {
     }
 
     /// Null while there is none.
-    @Nullable Answer answer() {
+    public @Nullable Answer answer() {
         String text = text().strip();
         if (text.equals(FORMERLY_DONE)) {
             return new Answer(true, "it has left its cluster");

@@ -1,0 +1,95 @@
+package io.tamada.cli.node;
+
+import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.agent.run.SoleAgent;
+import io.tamada.agent.node.NodeVolume;
+import io.tamada.agent.run.OperatorRequest;
+import io.tamada.agent.settings.AgentSettings;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.cli.common.Systemctl;
+import io.tamada.postgres.os.FileFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Implements `tamada leave` without a name: asks the node of this machine or container to leave.
+///
+/// @param agent null in a container, which has no configuration file of an agent.
+record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
+
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(90);
+
+    void run() throws Failure {
+        Path volume = NodeVolume.of(agent);
+        if (!NodeVolume.hasNode(volume)
+                || !System.getenv().getOrDefault("ETCD_HOSTS", "").isBlank()) {
+            throw new Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    ("found no node with managed etcd in %s. To remove a member that uses an"
+                                    + " external etcd (etcd3 or ETCD_HOSTS), or a node of another"
+                                    + " machine, stop it and run: tamada leave NAME")
+                            .formatted(volume));
+        }
+        OperatorRequest request = OperatorRequest.leave(volume);
+        String rejoin = "To rejoin, delete %s and start the node again.".formatted(request.file());
+        if (request.isDone()) {
+            out.accept("This node has already left the cluster. " + rejoin);
+            return;
+        }
+        try {
+            String unit = unit();
+            request.ask(/* forced= */ false);
+            out.accept("Asking this node to leave the cluster.");
+            OperatorRequest.Answer answer = request.awaitAnswer(ANSWER_TIMEOUT);
+            if (answer == null) {
+                throw new Failure(
+                        1,
+                        "this node has not left yet and keeps trying; its log shows why. To cancel,"
+                                + " delete "
+                                + request.file());
+            }
+            if (!answer.done()) {
+                request.forget();
+                throw new Failure(1, "this node stays in the cluster: " + answer.words());
+            }
+            out.accept("This node has left the cluster. Its data directory is kept. " + rejoin);
+            if (unit != null) {
+                disable(unit);
+            }
+        } catch (IOException failure) {
+            throw new Failure(1, FileFailure.text(failure));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw Failure.bare(1, "Aborted!");
+        }
+    }
+
+    /// The systemd unit that runs the local agent; null if there is none.
+    private @Nullable String unit() throws IOException, Failure {
+        if (agent == null || agent.tamada().node() == null) {
+            return null;
+        }
+        ProcessHandle process =
+                SoleAgent.find(PostgresSettings.beside(agent.postgresql().dataDirectory()));
+        if (process == null) {
+            throw new Failure(
+                    1,
+                    "the agent of this node is not running. Start it, or run on another node: tamada"
+                            + " leave "
+                            + agent.name());
+        }
+        return Systemctl.unitLedBy(process.pid());
+    }
+
+    private void disable(String unit) {
+        try {
+            Systemctl.run("--no-ask-password", "disable", "--now", unit + ".service");
+            out.accept("The unit %s is stopped and disabled.".formatted(unit));
+        } catch (IOException notPermitted) {
+            out.accept("To finish, run as root: systemctl disable --now " + unit);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.tamada.cli.node;
+
+import java.util.Set;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.agent.run.SettingsMapping;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.MemberApi;
+import io.tamada.cli.common.StoreOptions;
+import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.cli.common.Watch;
+import io.tamada.cli.view.ClusterEvents;
+import io.tamada.cli.view.EtcdMembershipReader;
+import io.tamada.cli.view.LeaderHistory;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdMembership;
+import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.membership.RemovalCheck;
+import io.tamada.core.membership.RemovalCheck.Result;
+import io.tamada.core.net.HostPort;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.slot.SlotName;
+import io.tamada.dcs.EtcdDepartures;
+import io.tamada.dcs.grpc.EtcdConnection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Implements `tamada leave NAME`. The command only records the removal in the DCS and waits: the
+/// node that manages the membership removes the etcd member, and the leader drops the slot.
+final class MemberRemoval {
+
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration LEASE_MARGIN = Duration.ofSeconds(5);
+
+    /// The lost node may have held the lock on the membership, which expires after 30 s.
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(90);
+
+    private static final double POLL_INTERVAL_SECONDS = 0.5;
+
+    private final StoreSettings settings;
+    private final String scope;
+    private final MemberApi api;
+    private final Consumer<String> out;
+
+    MemberRemoval(StoreSettings settings, Consumer<String> out) throws Failure {
+        this.settings = settings;
+        this.scope = StoreOptions.scope(null, settings);
+        this.api = new MemberApi(settings, PROBE_TIMEOUT);
+        this.out = out;
+    }
+
+    void run(String typed) throws Failure {
+        ClusterView view = view();
+        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+            Result result = check(typed, view, etcd);
+            if (result instanceof Result.LeaseNotExpired(MemberName name)) {
+                result = check(typed, awaitExpiry(name, view), etcd);
+            }
+            switch (result) {
+                case Result.Allowed allowed -> remove(allowed, etcd);
+                case Result.AlreadyLeft _ -> out.accept(typed + " has already left the cluster.");
+                case Result.Refused(String reason) -> throw new Failure(1, reason);
+                case Result.LeaseNotExpired(MemberName name) -> throw stillRegistered(name);
+                case Result.Unknown(List<String> known) ->
+                        throw new Failure(
+                                ExitCodes.BAD_CONFIGURATION,
+                                "NAME: found '%s', expected a member of the cluster %s: %s"
+                                        .formatted(typed, scope, String.join(", ", known)));
+            }
+        }
+    }
+
+    private ClusterView view() throws Failure {
+        try {
+            return StoreOptions.read(settings, scope).view();
+        } catch (Failure failure) {
+            throw !failure.isOfStore
+                    ? failure
+                    : new Failure(
+                            1,
+                            failure.getMessage()
+                                    + "\nA node can be removed only while a majority of the etcd"
+                                    + " voters runs. If the nodes run etcd and that majority is"
+                                    + " permanently lost, run tamada recover-etcd first.");
+        }
+    }
+
+    private Result check(String typed, ClusterView view, EtcdConnection etcd) throws Failure {
+        List<String> remembered = new ArrayList<>(membersInEvents());
+        LeaderHistory.read(settings, scope).forEach(term -> remembered.add(term.leader().value()));
+        return RemovalCheck.check(
+                typed,
+                new RemovalCheck.Facts(
+                        view,
+                        membership(etcd),
+                        remembered,
+                        this::answers,
+                        node -> answers(Member.at(node.name(), apiUrl(node, view)))));
+    }
+
+    /// The user of an external etcd may lack the right to read the events.
+    private Set<String> membersInEvents() {
+        try {
+            return ClusterEvents.read(settings).told().members().keySet();
+        } catch (Failure unreadable) {
+            return Set.of();
+        }
+    }
+
+    /// The user of an external etcd may lack the right to list its members.
+    private EtcdMembership membership(EtcdConnection etcd) throws Failure {
+        EtcdMembership read = EtcdMembershipReader.read(etcd, settings);
+        if (read != null) {
+            return read;
+        }
+        if (!List.of().equals(nodes(etcd))) {
+            throw new Failure(1, "etcd does not answer; nothing was changed. Try again.");
+        }
+        return new EtcdMembership(List.of(), Set.of(), List.of());
+    }
+
+    private @Nullable List<NodeRecord> nodes(EtcdConnection etcd) {
+        return EtcdMembershipReader.nodes(etcd, settings.namespace(), scope);
+    }
+
+    /// Another machine may have the address by now, so the answer has to carry the member's name.
+    private boolean answers(Member member) {
+        JsonNode status = api.get(member, "/patroni").json();
+        return status != null
+                && status.at("/patroni/name")
+                        .asText(member.name().value())
+                        .equals(member.name().value());
+    }
+
+    private static String apiUrl(NodeRecord node, ClusterView view) {
+        boolean tls = view.members().stream().anyMatch(m -> m.apiUrl().startsWith("https:"));
+        HostPort address = new HostPort(node.address().host(), node.address().apiPort());
+        return (tls ? "https://" : "http://") + address + "/patroni";
+    }
+
+    private ClusterView awaitExpiry(MemberName name, ClusterView first) throws Failure {
+        Duration ttl = (first.config() == null ? ClusterConfig.DEFAULTS : first.config()).ttl();
+        out.accept("%s does not answer. Waiting for its lease to expire.".formatted(name));
+        long deadline = System.nanoTime() + ttl.plus(LEASE_MARGIN).toNanos();
+        ClusterView view = first;
+        while (view.member(name) != null && pause(deadline)) {
+            view = view();
+        }
+        return view;
+    }
+
+    private static Failure stillRegistered(MemberName name) {
+        return new Failure(
+                1,
+                ("%s still renews its lease in etcd, although its REST API cannot be reached from"
+                                + " here. Stop its service or power the machine off first.")
+                        .formatted(name));
+    }
+
+    private void remove(Result.Allowed removal, EtcdConnection etcd) throws Failure {
+        MemberName name = removal.name();
+        EtcdDepartures departures = new EtcdDepartures(etcd.kv(), settings.namespace(), scope);
+        switch (removal.replaced()
+                ? departures.removeReplaced(removal.nodes(), WRITE_TIMEOUT)
+                : departures.remove(name, removal.nodes(), WRITE_TIMEOUT)) {
+            case Reply.Done<Boolean>(Boolean done) -> {
+                if (!done) {
+                    throw stillRegistered(name);
+                }
+            }
+            case Reply.Refused<Boolean>(String reason) ->
+                    throw new Failure(1, "etcd refused the change: " + reason);
+            case Reply.Unknown<Boolean>(String reason) ->
+                    throw new Failure(
+                            1, "etcd did not confirm the change; run the command again: " + reason);
+        }
+        long deadline = System.nanoTime() + REMOVAL_TIMEOUT.toNanos();
+        while (!areRemoved(removal.nodes(), etcd)) {
+            if (!pause(deadline)) {
+                throw new Failure(
+                        1,
+                        ("the removal of %s is recorded, but has not finished yet. It continues in"
+                                        + " the background; tamada membership shows what it waits"
+                                        + " for.")
+                                .formatted(name));
+            }
+        }
+        if (removal.replaced()) {
+            out.accept(
+                    "The former node %s has been removed. Its replacement stays.".formatted(name));
+        } else {
+            out.accept(name + " has been removed from the cluster. " + slotOutcome(name));
+        }
+        new VoteSettling(settings, out).afterNodeChange();
+    }
+
+    private boolean areRemoved(List<NodeRecord> removed, EtcdConnection etcd) {
+        List<NodeRecord> now = removed.isEmpty() ? List.of() : nodes(etcd);
+        return now != null
+                && now.stream()
+                        .noneMatch(
+                                node -> removed.stream().anyMatch(r -> r.id().equals(node.id())));
+    }
+
+    private String slotOutcome(MemberName name) throws Failure {
+        ClusterView view = view();
+        Member leader = view.leaderMember();
+        ClusterConfig config = view.config() == null ? ClusterConfig.DEFAULTS : view.config();
+        if (config.slots().permanent().containsKey(SlotName.of(name))) {
+            return "Its replication slot is a permanent slot; delete it from 'slots' with tamada"
+                    + " edit-config.";
+        }
+        if (leader != null && !leader.isTamada()) {
+            return "The leader runs Patroni, which drops the replication slot after"
+                    + " member_slots_ttl.";
+        }
+        return config.pause()
+                ? "The leader drops its replication slot after tamada resume."
+                : "The leader drops its replication slot.";
+    }
+
+    private static boolean pause(long deadline) {
+        return System.nanoTime() - deadline < 0 && Watch.slept(POLL_INTERVAL_SECONDS);
+    }
+}

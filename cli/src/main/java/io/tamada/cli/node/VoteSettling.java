@@ -1,0 +1,90 @@
+package io.tamada.cli.node;
+
+import io.tamada.agent.run.SettingsMapping;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.cli.common.Watch;
+import io.tamada.cli.view.EtcdMembershipReader;
+import io.tamada.cli.view.EtcdVotes;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdMembership;
+import io.tamada.core.port.ControlStore;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Ends a command that adds or removes a node, or moves the primary: waits until the etcd votes are
+/// distributed again, so that the operator's next step is safe, and reports what is left to do. It
+/// does nothing for a cluster with an external etcd.
+public final class VoteSettling {
+
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+    private static final double POLL_INTERVAL_SECONDS = 0.5;
+
+    private final StoreSettings settings;
+    private final Consumer<String> out;
+
+    /// @param out receives complete lines, without a line break.
+    public VoteSettling(StoreSettings settings, Consumer<String> out) {
+        this.settings = settings;
+        this.out = out;
+    }
+
+    public void afterNodeChange() {
+        EtcdMembership etcd = await(/* onlyTwoNodes= */ false);
+        if (etcd == null || etcd.nodes().isEmpty()) {
+            return;
+        }
+        EtcdVotes votes = EtcdVotes.of(etcd);
+        if (!votes.unreachable().isEmpty()) {
+            out.accept("Warning: a new node gets no etcd vote while another node is unreachable.");
+            votes.unreachable().forEach(name -> out.accept(EtcdVotes.unreachableLine(name)));
+        } else if (votes.twoNodes() && votes.voters() == 1) {
+            out.accept(
+                    "Note: " + EtcdVotes.TWO_NODES + ". Add a third node for automatic failover.");
+        } else if (etcd.candidates() > 1) {
+            out.accept(votes.text() + ".");
+        }
+    }
+
+    /// In a cluster of two nodes the only vote follows the primary.
+    public void afterLeaderChange() {
+        EtcdMembership _ = await(/* onlyTwoNodes= */ true);
+    }
+
+    private @Nullable EtcdMembership await(boolean onlyTwoNodes) {
+        long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+        try (EtcdConnection connection =
+                EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+            EtcdMembership etcd = EtcdMembershipReader.read(connection, settings);
+            if (etcd == null
+                    || etcd.nodes().isEmpty()
+                    || (onlyTwoNodes && etcd.candidates() != 2)
+                    || !etcd.unreachableNodes().isEmpty()) {
+                return etcd;
+            }
+            while (etcd == null || !etcd.isSettled(leader(connection))) {
+                if (System.nanoTime() - deadline > 0 || !Watch.slept(POLL_INTERVAL_SECONDS)) {
+                    out.accept("The etcd votes are still changing; see: tamada membership");
+                    break;
+                }
+                etcd = EtcdMembershipReader.read(connection, settings);
+            }
+            return etcd;
+        } catch (IllegalArgumentException unusable) {
+            return null;
+        }
+    }
+
+    private @Nullable MemberName leader(EtcdConnection connection) {
+        var store =
+                new PatroniControlStore(
+                        connection.kv(), settings.namespace(), String.valueOf(settings.scope()));
+        return store.read(READ_TIMEOUT) instanceof ControlStore.Sight.Seen seen
+                        && seen.view().leader() != null
+                ? seen.view().leader().name()
+                : null;
+    }
+}

@@ -1,0 +1,77 @@
+package io.tamada.cli.view;
+
+import io.tamada.agent.run.SystemClock;
+import io.tamada.agent.run.SettingsMapping;
+import io.tamada.agent.settings.StoreSettings;
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.EtcdMembership;
+import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.Status;
+import io.tamada.dcs.EtcdNodeRecords;
+import io.tamada.dcs.grpc.EtcdConnection;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the members of etcd and the records of the nodes that run them.
+public final class EtcdMembershipReader {
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    private EtcdMembershipReader() {}
+
+    /// Null when etcd does not answer, or when the user may not list its members.
+    public static @Nullable EtcdMembership read(StoreSettings settings) {
+        try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
+            return read(etcd, settings);
+        } catch (IllegalArgumentException unusable) {
+            return null;
+        }
+    }
+
+    public static @Nullable EtcdMembership read(EtcdConnection etcd, StoreSettings settings) {
+        if (!(etcd.cluster().members(READ_TIMEOUT) instanceof Reply.Done<Members>(Members read))) {
+            return null;
+        }
+        boolean managed = read.members().stream().anyMatch(EtcdMember::isOfNode);
+        Set<Long> answering = new HashSet<>();
+        for (EtcdMember member : read.members()) {
+            // An external etcd may advertise addresses that cannot be reached from here.
+            if (!managed || answers(etcd.cluster(), member)) {
+                answering.add(member.id());
+            }
+        }
+        String scope = settings.scope();
+        if (!managed || scope == null) {
+            return new EtcdMembership(read.members(), answering, List.of());
+        }
+        List<NodeRecord> nodes = nodes(etcd, settings.namespace(), scope);
+        return nodes == null ? null : new EtcdMembership(read.members(), answering, nodes);
+    }
+
+    /// Null when etcd does not answer.
+    public static @Nullable List<NodeRecord> nodes(
+            EtcdConnection etcd, String namespace, String scope) {
+        var records = new EtcdNodeRecords(etcd.kv(), new SystemClock(), namespace, scope);
+        return switch (records.read(READ_TIMEOUT)) {
+            case Reply.Done<List<NodeRecord>>(List<NodeRecord> nodes) -> nodes;
+            // The user of an external etcd may be restricted to the cluster's own namespace.
+            case Reply.Refused<List<NodeRecord>> _ -> List.of();
+            case Reply.Unknown<List<NodeRecord>> _ -> null;
+        };
+    }
+
+    /// A replacement at the same address answers with another member id.
+    private static boolean answers(EtcdCluster cluster, EtcdMember member) {
+        return !member.clientUrls().isEmpty()
+                && cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)
+                        instanceof Reply.Done<Status>(Status status)
+                && status.memberId() == member.id();
+    }
+}

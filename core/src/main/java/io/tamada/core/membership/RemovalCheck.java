@@ -1,0 +1,154 @@
+package io.tamada.core.membership;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.slot.SlotName;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Decides whether `tamada leave NAME` may remove a member in its absence.
+public final class RemovalCheck {
+
+    public sealed interface Result {
+
+        /// @param nodes the node records to remove; empty for a member without managed etcd.
+        /// @param replaced whether a running node has taken over the name, and stays.
+        record Allowed(MemberName name, List<NodeRecord> nodes, boolean replaced)
+                implements Result {}
+
+        /// The agent does not answer, but its member key has not expired yet.
+        record LeaseNotExpired(MemberName name) implements Result {}
+
+        record AlreadyLeft() implements Result {}
+
+        record Unknown(List<String> known) implements Result {}
+
+        record Refused(String reason) implements Result {}
+    }
+
+    /// @param remembered names of members from the cluster's events and its former leaders.
+    /// @param agentAnswers whether the agent of a member answers on its REST API.
+    /// @param nodeAnswers the same for the address in a node record.
+    public record Facts(
+            ClusterView view,
+            EtcdMembership etcd,
+            Collection<String> remembered,
+            Predicate<Member> agentAnswers,
+            Predicate<NodeRecord> nodeAnswers) {}
+
+    private RemovalCheck() {}
+
+    /// @param typed the member's name, or the name of its slot, which `tamada list` shows.
+    public static Result check(String typed, Facts facts) {
+        ClusterView view = facts.view();
+        Map<String, String> known = namesBySlot(facts);
+        String resolved = view.member(typed) != null ? typed : known.get(SlotName.of(typed));
+        if (resolved == null) {
+            return view.hasLeft(typed)
+                    ? new Result.AlreadyLeft()
+                    : new Result.Unknown(List.copyOf(known.values()));
+        }
+        MemberName name = new MemberName(resolved);
+        List<NodeRecord> named =
+                facts.etcd().nodes().stream().filter(node -> node.name().equals(name)).toList();
+        Member member = view.member(name);
+        List<NodeRecord> replaced = named.stream().filter(n -> n.isReplacedIn(named)).toList();
+        if (member != null && !replaced.isEmpty()) {
+            return checkNodes(name, replaced, /* replaced= */ true, facts);
+        }
+        if (view.leader() != null && view.leader().name().equals(name)) {
+            return new Result.Refused(
+                    name
+                            + " is the leader. Run tamada switchover first. If its machine has"
+                            + " failed, wait until another member has taken over.");
+        }
+        if (member != null) {
+            return facts.agentAnswers().test(member)
+                    ? stillRuns(name, !named.isEmpty())
+                    : new Result.LeaseNotExpired(name);
+        }
+        // A replacement that has not registered as a member yet already answers at its address.
+        boolean starting =
+                !replaced.isEmpty()
+                        && named.stream()
+                                .anyMatch(
+                                        n -> !replaced.contains(n) && facts.nodeAnswers().test(n));
+        return checkNodes(name, starting ? replaced : named, starting, facts);
+    }
+
+    private static Result checkNodes(
+            MemberName name, List<NodeRecord> nodes, boolean replaced, Facts facts) {
+        EtcdMembership etcd = facts.etcd();
+        for (NodeRecord node : nodes) {
+            if (etcd.runsEtcd(node)
+                    || (!hasAddressReused(node, etcd.nodes()) && facts.nodeAnswers().test(node))) {
+                return stillRuns(name, /* managed= */ true);
+            }
+        }
+        int remaining = etcd.voters() - (int) nodes.stream().filter(etcd::hasVote).count();
+        if (!nodes.isEmpty() && etcd.answeringVoters() <= remaining / 2) {
+            return new Result.Refused(
+                    ("etcd would have no majority without %s: %d of the %d remaining voters answer."
+                                    + " Unreachable nodes: %s. Start those that are not lost first.")
+                            .formatted(
+                                    name,
+                                    etcd.answeringVoters(),
+                                    remaining,
+                                    String.join(", ", etcd.unreachableNodes())));
+        }
+        if (facts.view().leader() == null) {
+            return new Result.Refused(
+                    ("the cluster has no leader, and %s may have the most recent data. Wait for a"
+                                    + " leader; tamada why shows what prevents one.")
+                            .formatted(name));
+        }
+        return new Result.Allowed(name, nodes, replaced);
+    }
+
+    private static boolean hasAddressReused(NodeRecord node, List<NodeRecord> all) {
+        return all.stream()
+                .anyMatch(
+                        other ->
+                                other.writtenAtEpochMillis() > node.writtenAtEpochMillis()
+                                        && other.address().host().equals(node.address().host())
+                                        && other.address().apiPort() == node.address().apiPort());
+    }
+
+    private static Result stillRuns(MemberName name, boolean managed) {
+        return new Result.Refused(
+                name
+                        + " still answers. "
+                        + (managed
+                                ? "To remove a running node, run tamada leave, without a name, on"
+                                        + " that node."
+                                : "Stop and disable its service first, then run this command"
+                                        + " again."));
+    }
+
+    /// Later sources take precedence, so a slot name is used only where no real name is known.
+    private static Map<String, String> namesBySlot(Facts facts) {
+        ClusterView view = facts.view();
+        TreeMap<String, String> names = new TreeMap<>();
+        view.status().retainSlots().forEach(slot -> names.put(slot, slot));
+        facts.remembered().forEach(name -> add(names, name));
+        view.failsafe().urls().keySet().forEach(name -> add(names, name));
+        if (view.sync() != null) {
+            view.sync().standbys().forEach(name -> add(names, name));
+        }
+        names.keySet().removeIf(view::hasLeft);
+        facts.etcd().nodes().forEach(node -> add(names, node.name().value()));
+        view.members().forEach(member -> add(names, member.name().value()));
+        if (view.leader() != null) {
+            add(names, view.leader().name().value());
+        }
+        return names;
+    }
+
+    private static void add(Map<String, String> names, String name) {
+        names.put(SlotName.of(name), name);
+    }
+}
