@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
@@ -71,10 +72,14 @@ public final class PatroniControlStore implements ControlStore {
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
+            FailoverRequest.Options options,
             Duration timeout) {
         return write(
                 List.of(),
-                new Op.Put(keys.failover, RequestCodec.encode(leader, candidate, scheduledAt), 0),
+                new Op.Put(
+                        keys.failover,
+                        RequestCodec.encode(leader, candidate, scheduledAt, options),
+                        0),
                 timeout);
     }
 

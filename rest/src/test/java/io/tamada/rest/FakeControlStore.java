@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
@@ -18,6 +19,7 @@ public final class FakeControlStore implements ControlStore {
     public final List<String> requests = new ArrayList<>();
     public final List<Author> authors = new ArrayList<>();
     public @Nullable StoredConfig config;
+    public FailoverRequest.Options options = FailoverRequest.Options.NONE;
     public boolean reachable = true;
 
     /// What happens when the next write of the configuration arrives: another one came first.
@@ -52,7 +54,9 @@ public final class FakeControlStore implements ControlStore {
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
+            FailoverRequest.Options options,
             Duration timeout) {
+        this.options = options;
         requests.add(leader + " -> " + candidate + (scheduledAt == null ? "" : " " + scheduledAt));
         return new WriteOutcome.Done();
     }

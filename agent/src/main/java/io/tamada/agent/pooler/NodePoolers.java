@@ -102,6 +102,14 @@ public final class NodePoolers {
         return followers.stream().map(follower -> follower.pool).toList();
     }
 
+    /// The PgBouncer processes that point at the server of this member.
+    List<PgBouncer> pointingAt(String member) {
+        return followers.stream()
+                .filter(follower -> follower.status.target().equals(member))
+                .map(follower -> follower.bouncer)
+                .toList();
+    }
+
     public PoolStatus status(PoolerApi.Access access) {
         return (access == PoolerApi.Access.READ_WRITE ? followers.getFirst() : followers.getLast())
                 .status;

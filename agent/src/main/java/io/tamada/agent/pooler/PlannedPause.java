@@ -31,6 +31,14 @@ public final class PlannedPause implements Poolers {
     private static final Logger LOG = LoggerFactory.getLogger(PlannedPause.class);
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(1);
 
+    private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
+
+    private static final String REFUSED = "The poolers were not paused, because ";
+    private static final String NEXT_STEPS =
+            " Run tamada switchover or tamada restart with --wait TIME to wait for a moment without"
+                    + " such transactions, or with --abort-transactions to proceed and abort them"
+                    + " (REST: \"wait\": \"60s\", \"abort_transactions\": true).";
+
     private final MemberName self;
     private final PoolerPeers peers;
     private final LongTransactions transactions;
@@ -55,7 +63,7 @@ public final class PlannedPause implements Poolers {
     }
 
     @Override
-    public void pause(Monotonic occasion) {
+    public void pause(Monotonic occasion, boolean abortTransactions) {
         Snapshot now = turn;
         if (now != null
                 && now.view() != null
@@ -65,10 +73,20 @@ public final class PlannedPause implements Poolers {
                             occasion,
                             now.view().members().stream().filter(Member::isTamada).toList(),
                             now.config().pooling().pauseBudget(),
-                            now.postgres().isPrimary());
+                            now.postgres().isPrimary(),
+                            abortTransactions,
+                            isRetry(occasion));
             attempt = next;
             Thread.ofPlatform().name("pooler-pause").daemon().start(next::run);
         }
+    }
+
+    /// A request that waits makes an attempt every second, and only its first refusal is logged.
+    private boolean isRetry(Monotonic occasion) {
+        PoolerPause last = answer;
+        return last != null
+                && last.refusal() != null
+                && occasion.isBefore(last.at().plus(RETRY_WINDOW));
     }
 
     @Override
@@ -103,15 +121,25 @@ public final class PlannedPause implements Poolers {
         private final List<Member> members;
         private final Duration budget;
         private final boolean leads;
+        private final boolean abortTransactions;
+        private final boolean repeatsRefusal;
         private final CompletableFuture<String> story = new CompletableFuture<>();
         private final Map<String, Long> phases = new LinkedHashMap<>();
         private Monotonic phaseBegan;
 
-        Attempt(Monotonic occasion, List<Member> members, Duration budget, boolean leads) {
+        Attempt(
+                Monotonic occasion,
+                List<Member> members,
+                Duration budget,
+                boolean leads,
+                boolean abortTransactions,
+                boolean repeatsRefusal) {
             this.occasion = occasion;
             this.members = members;
             this.budget = budget;
             this.leads = leads;
+            this.abortTransactions = abortTransactions;
+            this.repeatsRefusal = repeatsRefusal;
             this.phaseBegan = occasion;
         }
 
@@ -124,29 +152,33 @@ public final class PlannedPause implements Poolers {
 
         void run() {
             String told = tell();
-            LOG.info("{}", told);
-            story.complete(told);
+            if (told.startsWith(REFUSED) && repeatsRefusal) {
+                LOG.debug("{}", told);
+            } else {
+                LOG.info("{}", told);
+            }
+            story.complete(told.startsWith(REFUSED) ? told + NEXT_STEPS : told);
         }
 
         private String tell() {
-            List<String> old = leads ? longTransactions() : List.of();
+            // A member that is silent, or slow with its first command, must not make the pause
+            // longer.
+            Map<Member, JsonNode> reports =
+                    peers.ask(members, step("check"), ANSWERS_WITHIN.multipliedBy(2));
+            List<Member> there = List.copyOf(reports.keySet());
+            boolean mayRefuse = leads && !abortTransactions;
+            List<String> old = mayRefuse ? longTransactions(reports) : List.of();
             if (!old.isEmpty()) {
                 return refuse(old);
             }
-            // A member that is silent, or slow with its first command, must not make the pause
-            // longer.
-            List<Member> there =
-                    List.copyOf(
-                            peers.ask(members, step("check"), ANSWERS_WITHIN.multipliedBy(2))
-                                    .keySet());
             ended("preparation");
             Map<Member, JsonNode> paused =
                     peers.ask(there, step("pause"), budget.plus(ANSWERS_WITHIN));
             boolean drained =
                     paused.values().stream().allMatch(said -> said.path("drained").asBoolean());
-            if (leads && !drained) {
+            if (mayRefuse && !drained) {
                 var _ = peers.ask(there, step("resume"), ANSWERS_WITHIN);
-                return refuse(longTransactions());
+                return refuse(longTransactions(peers.ask(there, step("check"), ANSWERS_WITHIN)));
             }
             ended("pause");
             decide(null);
@@ -168,11 +200,8 @@ public final class PlannedPause implements Poolers {
                             : " The poolers of " + missed + " could not be paused.");
         }
 
-        private List<String> longTransactions() {
-            return transactions.olderThan(budget).stream()
-                    .limit(3)
-                    .map(LongTransactions.Transaction::description)
-                    .toList();
+        private List<String> longTransactions(Map<Member, JsonNode> reports) {
+            return PooledBackends.among(transactions.olderThan(budget), reports.values());
         }
 
         private synchronized String summary(Collection<JsonNode> waits) {
@@ -197,17 +226,17 @@ public final class PlannedPause implements Poolers {
 
         private String refuse(List<String> transactions) {
             String why =
-                    "transactions outlast tamada.pooling.pause_budget (%d ms)"
+                    "transactions of pooled clients exceed tamada.pooling.pause_budget (%d ms)"
                                     .formatted(budget.toMillis())
                             + (transactions.isEmpty()
                                     ? ""
                                     : ": " + String.join("; ", transactions));
             decide(why);
-            return "The poolers were not paused, because " + why + ".";
+            return REFUSED + why + ".";
         }
 
         private void decide(@Nullable String refusal) {
-            answer = new PoolerPause(occasion, refusal);
+            answer = new PoolerPause(occasion, clock.now(), refusal);
             wake.run();
         }
 

@@ -33,7 +33,7 @@ public record PoolerRequests(
         String member = request.path("member").asText();
         ObjectNode done =
                 switch (request.path("step").asText()) {
-                    case "check" -> Body.empty();
+                    case "check" -> PooledBackends.report(poolers, member);
                     case "requirements" ->
                             Body.empty().put("missing", poolers.missingRequirement());
                     case "pause" -> Body.empty().put("drained", pause(member));

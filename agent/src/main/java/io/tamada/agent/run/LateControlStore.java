@@ -1,5 +1,6 @@
 package io.tamada.agent.run;
 
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;
@@ -30,8 +31,9 @@ public final class LateControlStore implements ControlStore {
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
+            FailoverRequest.Options options,
             Duration timeout) {
-        return write(s -> s.request(leader, candidate, scheduledAt, timeout));
+        return write(s -> s.request(leader, candidate, scheduledAt, options, timeout));
     }
 
     @Override

@@ -328,7 +328,17 @@ final class Faults {
         world.request(
                 request
                         + (scheduledAt == null ? "" : ",\"scheduled_at\":\"" + scheduledAt + "\"")
+                        + stopOptions()
                         + "}");
+    }
+
+    /// Drawn separately, so that the faults of a seed stay the same.
+    private String stopOptions() {
+        SplittableRandom own = new SplittableRandom(world.nowNanos());
+        return own.nextInt(3) > 0
+                ? ""
+                : ",\"tamada\":{\"wait_ms\":%d,\"abort_transactions\":%b}"
+                        .formatted(own.nextLong(2 * ttl() / MILLI), own.nextBoolean());
     }
 
     private void elect() {

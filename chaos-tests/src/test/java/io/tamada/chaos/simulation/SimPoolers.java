@@ -20,7 +20,7 @@ final class SimPoolers implements Poolers {
     }
 
     @Override
-    public void pause(Monotonic occasion) {
+    public void pause(Monotonic occasion, boolean abortTransactions) {
         if (!occasion.equals(asked)) {
             asked = occasion;
             SplittableRandom random = new SplittableRandom(occasion.nanos());
@@ -31,7 +31,8 @@ final class SimPoolers implements Poolers {
                                 answer =
                                         new PoolerPause(
                                                 occasion,
-                                                random.nextInt(4) == 0
+                                                node.clock().now(),
+                                                !abortTransactions && random.nextInt(4) == 0
                                                         ? "a long transaction"
                                                         : null);
                                 wake.run();

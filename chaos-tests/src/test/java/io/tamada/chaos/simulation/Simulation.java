@@ -1,5 +1,6 @@
 package io.tamada.chaos.simulation;
 
+import java.util.function.Consumer;
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.ClusterKeys;
 import java.time.Duration;
@@ -86,6 +87,16 @@ final class Simulation {
     /// The seed's own cluster, with other options.
     static Result runWith(long seed, UnaryOperator<Options> change) {
         return run(seed, new Manner(Mutation.NONE, Trace.Echo.NONE, change));
+    }
+
+    /// The same, with events that the script schedules before the run begins.
+    static Result runScripted(long seed, UnaryOperator<Options> change, Consumer<World> script) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Simulation simulation =
+                new Simulation(
+                        seed, change.apply(Options.draw(random.split())), random, Manner.USUAL);
+        script.accept(simulation.world);
+        return simulation.run();
     }
 
     private Result run() {

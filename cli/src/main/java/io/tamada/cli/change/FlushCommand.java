@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "flush",
         synopsisHeading = "Usage: tamada flush [OPTIONS] CLUSTER [MEMBER...] restart|switchover%n",
         customSynopsis = "",
-        description = "Discard scheduled restarts, or a scheduled switchover.",
+        description = "Discard restarts or a switchover that are scheduled or waiting.",
         footer = {"", "Example: tamada -c CONFIG.yml flush CLUSTER switchover"})
 public final class FlushCommand extends ControlCommand {
 
@@ -66,7 +66,17 @@ public final class FlushCommand extends ControlCommand {
         confirm("flush", members);
         for (Member member : members) {
             if (member.scheduledRestart() == null) {
-                print("No scheduled restart for member " + member.name() + "\n");
+                // Only a primary can have a restart that waits for transactions.
+                boolean cancelled =
+                        member.isTamada()
+                                && member.role().isLeading()
+                                && place.api().send(member, "DELETE", "/restart", "").isGood();
+                print(
+                        (cancelled
+                                        ? "Success: cancelled the waiting restart of member "
+                                        : "No scheduled restart for member ")
+                                + member.name()
+                                + "\n");
             } else {
                 report(
                         "flush scheduled restart",
@@ -78,7 +88,7 @@ public final class FlushCommand extends ControlCommand {
 
     private void switchover(Place place) throws StoreOptions.Failure {
         FailoverRequest request = place.view().failover();
-        if (request == null || request.scheduledAt() == null) {
+        if (request == null || !request.isCancellable()) {
             print("No pending scheduled switchover\n");
             return;
         }

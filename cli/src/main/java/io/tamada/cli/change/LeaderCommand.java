@@ -1,5 +1,8 @@
 package io.tamada.cli.change;
 
+import io.tamada.rest.control.RequestOptions;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.StoreOptions;
@@ -48,6 +51,14 @@ public abstract class LeaderCommand extends ControlCommand {
                 description = "ISO 8601; default: now.")
         private @Nullable String scheduled;
 
+        @Mixin private StopOptionsMixin stop = new StopOptionsMixin();
+
+        @Option(
+                names = {"--allow-slot-loss"},
+                description =
+                        "Switch over even if the candidate has no usable copy of a permanent logical slot. Default: wait 30 s, or as long as --wait says, and then refuse.")
+        private boolean allowSlotLoss;
+
         @Override
         public void run(StoreOptions store) throws StoreOptions.Failure {
             Place place = place(store, scope);
@@ -95,7 +106,7 @@ public abstract class LeaderCommand extends ControlCommand {
                                 .formatted(place.scope(), at, from),
                         "Aborting scheduled switchover");
             }
-            Map<String, String> body = new LinkedHashMap<>();
+            Map<String, Object> body = new LinkedHashMap<>();
             body.put("leader", from);
             if (!to.isEmpty()) {
                 body.put("candidate", to);
@@ -103,7 +114,11 @@ public abstract class LeaderCommand extends ControlCommand {
             if (at != null) {
                 body.put("scheduled_at", at);
             }
-            finish(place, "/switchover", body, place.everybody());
+            stop.addTo(body);
+            if (allowSlotLoss) {
+                body.put(RequestOptions.ALLOW_SLOT_LOSS, true);
+            }
+            finish(place, "/switchover", body, place.everybody(), stop.waitTime());
         }
     }
 
@@ -112,6 +127,12 @@ public abstract class LeaderCommand extends ControlCommand {
             description = "Let a member lead whose leader is dead; its last commits may be lost.",
             footer = {"", "Example: tamada failover --candidate node2 -c CONFIG.yml"})
     public static final class Failover extends LeaderCommand {
+
+        @Option(
+                names = {"--former-primary-is-off"},
+                description =
+                        "Confirm that the former primary is off, so that a member that is missing from the failsafe key can be promoted. If it still runs, there will be two primaries.")
+        private boolean formerPrimaryIsOff;
 
         @Override
         public void run(StoreOptions store) throws StoreOptions.Failure {
@@ -143,6 +164,14 @@ public abstract class LeaderCommand extends ControlCommand {
                                         alive.status() == 0 ? alive.text() : alive.status()));
             }
             confirmAsynchronous(place, wanted);
+            Map<String, Object> body = new LinkedHashMap<>();
+            body.put("candidate", to);
+            if (formerPrimaryIsOff) {
+                confirm(
+                        "Have you made sure that the former primary is off? If it still runs, there will be two primaries.",
+                        "Aborting failover");
+                body.put(RequestOptions.FORMER_PRIMARY_IS_OFF, true);
+            }
             confirm(
                     "Are you sure you want to failover cluster %s%s?"
                             .formatted(
@@ -154,7 +183,7 @@ public abstract class LeaderCommand extends ControlCommand {
             List<Member> asked = new ArrayList<>(place.view().members());
             asked.remove(wanted);
             asked.addFirst(wanted);
-            finish(place, "/failover", Map.of("candidate", to), asked);
+            finish(place, "/failover", body, asked, Duration.ZERO);
             // The dead leader would delay the survey, so it comes after the failover.
             ProxySurvey.warnAboutCandidate(place.settings(), place.view(), to, this::warn);
         }
@@ -209,9 +238,17 @@ public abstract class LeaderCommand extends ControlCommand {
         return "['" + String.join("', '", names) + "']";
     }
 
-    void finish(Place place, String path, Map<String, String> body, List<Member> asked)
+    void finish(
+            Place place,
+            String path,
+            Map<String, Object> body,
+            List<Member> asked,
+            Duration waitTime)
             throws StoreOptions.Failure {
-        MemberApi.Answer answer = askAny(place, asked, "POST", path, json(body));
+        MemberApi.Answer answer =
+                place.api()
+                        .waitingLonger(waitTime)
+                        .askAny(asked, "POST", path, json(body), this::warn);
         if (!answer.isGood()) {
             throw new StoreOptions.Failure(
                     1,

@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import picocli.CommandLine.Mixin;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.StoreOptions;
@@ -56,6 +57,8 @@ public final class RestartCommand extends MembersCommand {
             description =
                     "Restart even if a trial start shows that the server would not start again.")
     private boolean skipsStartCheck;
+
+    @Mixin private StopOptionsMixin stop = new StopOptionsMixin();
 
     @Override
     public void run(StoreOptions store) throws StoreOptions.Failure {
@@ -132,12 +135,14 @@ public final class RestartCommand extends MembersCommand {
         if (timeout != null) {
             body.put("timeout", timeout);
         }
+        stop.addTo(body);
+        MemberApi api = place.api().waitingLonger(stop.waitTime());
         boolean good = true;
         for (Member member : members) {
             if (when != null && force && member.scheduledRestart() != null) {
                 place.api().send(member, "DELETE", "/restart", "");
             }
-            MemberApi.Answer answer = place.api().send(member, "POST", "/restart", json(body));
+            MemberApi.Answer answer = api.send(member, "POST", "/restart", json(body));
             // Asked for by a condition, a restart that is not due is no failure.
             good &= answer.isGood() || answer.text().contains(NOT_DUE);
             print(said(member, answer) + "\n");

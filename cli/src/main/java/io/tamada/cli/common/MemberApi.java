@@ -68,6 +68,7 @@ public final class MemberApi {
     private final HttpClient client;
     private final String authorization;
     private final Duration patience;
+    private final Duration resultTimeout;
 
     public MemberApi(StoreSettings settings) throws StoreOptions.Failure {
         this(settings, AT_ONCE);
@@ -76,6 +77,7 @@ public final class MemberApi {
     /// @param patience for what is there at once.
     public MemberApi(StoreSettings settings, Duration patience) throws StoreOptions.Failure {
         this.patience = patience;
+        this.resultTimeout = RESULT;
         HttpClient.Builder builder =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
@@ -90,6 +92,18 @@ public final class MemberApi {
                                 + new RestSettings.Login(
                                                 login.username(), login.password().reveal())
                                         .encoded();
+    }
+
+    private MemberApi(MemberApi other, Duration resultTimeout) {
+        this.client = other.client;
+        this.authorization = other.authorization;
+        this.patience = other.patience;
+        this.resultTimeout = resultTimeout;
+    }
+
+    /// For a request that the member may postpone by this time.
+    public MemberApi waitingLonger(Duration time) {
+        return new MemberApi(this, resultTimeout.plus(time));
     }
 
     private static SSLContext tls(StoreSettings.Tls tls) throws StoreOptions.Failure {
@@ -135,7 +149,7 @@ public final class MemberApi {
         Answer alive = get(member, "/liveness");
         return alive.status() == 0
                 ? new Answer(0, alive.text())
-                : send(member, method, path, body, RESULT);
+                : send(member, method, path, body, resultTimeout);
     }
 
     /// Asks one member after the other, until one answers. A command that may have been carried out

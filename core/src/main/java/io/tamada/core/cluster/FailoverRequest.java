@@ -1,5 +1,6 @@
 package io.tamada.core.cluster;
 
+import io.tamada.core.wal.Timeline;
 import io.tamada.core.member.MemberName;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,34 @@ public record FailoverRequest(
         @Nullable String candidate,
         @Nullable String scheduledAt,
         @Nullable Long scheduledEpochMillis,
-        long revision) {
+        long revision,
+        Options options) {
+
+    /// What a request can say beyond Patroni's fields.
+    ///
+    /// @param allowSlotLoss whether a switchover proceeds without copies of logical slots.
+    /// @param formerPrimaryOff the cluster's newest timeline at the moment when the operator
+    ///     confirmed that the former primary is off; null without such a confirmation.
+    public record Options(
+            StopOptions stop, boolean allowSlotLoss, @Nullable Timeline formerPrimaryOff) {
+
+        public static final Options NONE = new Options(StopOptions.DEFAULT, false, null);
+    }
+
+    /// A request as Patroni writes it.
+    public FailoverRequest(
+            @Nullable String leader,
+            @Nullable String candidate,
+            @Nullable String scheduledAt,
+            @Nullable Long scheduledEpochMillis,
+            long revision) {
+        this(leader, candidate, scheduledAt, scheduledEpochMillis, revision, Options.NONE);
+    }
+
+    /// Whether the request may stay pending for a while, and can therefore be cancelled.
+    public boolean isCancellable() {
+        return scheduledAt != null || options.stop().waitTime().isPositive();
+    }
 
     public boolean isCandidate(MemberName member) {
         return member.value().equals(candidate);

@@ -71,7 +71,9 @@ public sealed interface Action {
     record AskFailsafe(FailsafeCall call, SortedMap<String, String> others) implements Action {}
 
     /// Lets pooled clients wait for the stop that was planned at this instant.
-    record PausePoolers(Monotonic occasion) implements Action {}
+    ///
+    /// @param abortTransactions whether the poolers stay paused even if transactions do not end.
+    record PausePoolers(Monotonic occasion, boolean abortTransactions) implements Action {}
 
     /// Something asked of the local instance.
     record Instance(PostgresCommand command) implements Action {}

@@ -340,7 +340,7 @@ final class LeaseHolderRules {
         if (requested == null) {
             requested = OrderRules.leader(seen);
         }
-        if (requested != null) {
+        if (requested != null && PostponedStop.takesTheCycle(requested)) {
             return requested;
         }
         List<Action> plan =
@@ -368,7 +368,7 @@ final class LeaseHolderRules {
         }
         plan.addAll(statusToWrite(seen, view, status));
         plan.addAll(PauseEndRules.leftover(seen));
-        return steady(seen, view, status, plan).asUsual();
+        return PostponedStop.during(requested, steady(seen, view, status, plan).asUsual());
     }
 
     private static Decision steady(

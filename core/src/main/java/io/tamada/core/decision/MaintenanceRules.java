@@ -35,11 +35,11 @@ final class MaintenanceRules {
 
     private static Decision paused(Observation seen, ClusterView view) {
         Decision ordered = OrderRules.paused(seen, view);
-        if (ordered != null) {
+        if (ordered != null && PostponedStop.takesTheCycle(ordered)) {
             return ordered;
         }
         return switch (seen.lease()) {
-            case LeaderLease.Held(Monotonic _) -> leader(seen, view);
+            case LeaderLease.Held(Monotonic _) -> leader(seen, view, ordered);
             case LeaderLease.FormerLife() when seen.postgres().mayBePrimary() ->
                     LeaseHolderRules.formerLife(seen, view);
             case LeaderLease.Vacant() -> vacant(seen, view);
@@ -116,11 +116,17 @@ final class MaintenanceRules {
                 Plans.shorter(Plans.loopWait(seen), StandbyRules.UNSETTLED));
     }
 
-    private static Decision leader(Observation seen, ClusterView view) {
+    /// @param waitingRestart a restart that waits for transactions to end; null if there is none.
+    private static Decision leader(
+            Observation seen, ClusterView view, @Nullable Decision waitingRestart) {
         Decision requested = requested(seen, view);
-        if (requested != null) {
-            return requested;
-        }
+        return requested != null && PostponedStop.takesTheCycle(requested)
+                ? requested
+                : PostponedStop.during(
+                        requested == null ? waitingRestart : requested, usualLeader(seen, view));
+    }
+
+    private static Decision usualLeader(Observation seen, ClusterView view) {
         if (!seen.postgres().mayBePrimary() && !seen.config().standbyCluster()) {
             // As in Patroni: a leader without a primary would keep the others from being asked for.
             List<Action> plan = new ArrayList<>();

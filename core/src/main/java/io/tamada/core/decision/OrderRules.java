@@ -1,5 +1,6 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.lease.LeaderLease;
@@ -177,12 +178,20 @@ final class OrderRules {
     private static Decision stop(
             Observation seen, OrderProgress order, RuleId rule, StopMode mode) {
         boolean serves = rule == RuleId.RESTART_STOPS && seen.postgres().status() != null;
-        Decision pause = serves ? PoolerRules.pause(seen, order.ticket().at()) : null;
+        StopOptions options =
+                seen.postgres().isPrimary() && order.order() instanceof Order.Restart restart
+                        ? restart.options()
+                        : StopOptions.UNCONDITIONAL;
+        Decision pause =
+                serves
+                        ? PoolerRules.pause(
+                                seen, order.ticket().at(), options, RuleId.RESTART_PREPARES)
+                        : null;
         if (pause != null) {
             return pause;
         }
-        String refusal = PoolerRules.refusal(seen, order.ticket().at());
-        if (refusal != null && seen.postgres().isPrimary()) {
+        String refusal = PoolerRules.refusal(seen, order.ticket().at(), options);
+        if (refusal != null) {
             return new Decision(RuleId.RESTART_REFUSED, refusal, Plans.alive(seen), Plans.AT_ONCE)
                     .remembering(
                             new Remember.Order(

@@ -1,5 +1,6 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.lease.LeaderLease;
@@ -187,6 +188,9 @@ final class Plans {
                         !primary || (status != null && status.checkpointAfterPromote()))
                 .restart(status == null ? PendingRestart.NONE : status.restart())
                 .pause(seen.config().pause())
+                .usableSlots(
+                        SlotReadiness.usable(
+                                seen.config(), seen.postgres(), seen.memory().slots().copies()))
                 .rejoin(seen.memory().rejoinState().note())
                 .build();
     }

@@ -1,33 +1,67 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.time.Monotonic;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The last step before a planned stop: pooled clients end their transactions, and wait.
+///
+/// An attempt to pause fails if a pooled transaction is too long. It is repeated until the
+/// request's wait time has passed. The attempt at that deadline is the last one.
 final class PoolerRules {
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    private static final String WAITING = "waiting for long transactions of pooled clients to end";
 
     private PoolerRules() {}
 
-    /// Null once the poolers have answered, and where none are paused.
-    static @Nullable Decision pause(Observation seen, Monotonic occasion) {
-        return !seen.config().pooling().pauses() || answer(seen, occasion) != null
+    /// Null once the poolers have given their final answer, and where none are paused.
+    ///
+    /// @param since when the request was begun.
+    /// @param preparing the rule that is reported between the attempts.
+    static @Nullable Decision pause(
+            Observation seen, Monotonic since, StopOptions options, RuleId preparing) {
+        if (!seen.config().pooling().pauses()) {
+            return null;
+        }
+        Monotonic deadline = since.plus(options.waitTime());
+        PoolerPause answer = answer(seen, since);
+        if (answer == null) {
+            return new Decision(
+                    RuleId.POOLERS_PAUSE,
+                    "",
+                    Plans.alive(seen, attempt(since, deadline, options)),
+                    Plans.SOON);
+        }
+        if (answer.refusal() == null || answer.occasion().isAtOrAfter(deadline)) {
+            return null;
+        }
+        Monotonic retry = answer.at().plus(RETRY_INTERVAL);
+        Monotonic next = retry.isBefore(deadline) ? retry : deadline;
+        return seen.now().isBefore(next)
+                ? PostponedStop.waiting(seen, since, preparing, WAITING)
+                : PostponedStop.waiting(
+                        seen, since, preparing, WAITING, attempt(next, deadline, options));
+    }
+
+    private static Action attempt(Monotonic occasion, Monotonic deadline, StopOptions options) {
+        return new Action.PausePoolers(
+                occasion, options.abortTransactions() && occasion.isAtOrAfter(deadline));
+    }
+
+    /// Why the stop is refused, once [#pause] has returned null; null if it may proceed.
+    static @Nullable String refusal(Observation seen, Monotonic since, StopOptions options) {
+        PoolerPause answer = answer(seen, since);
+        return answer == null || options.abortTransactions() || !seen.config().pooling().pauses()
                 ? null
-                : new Decision(
-                        RuleId.POOLERS_PAUSE,
-                        "",
-                        Plans.alive(seen, new Action.PausePoolers(occasion)),
-                        Plans.SOON);
+                : answer.refusal();
     }
 
-    /// Null when nothing speaks against the stop.
-    static @Nullable String refusal(Observation seen, Monotonic occasion) {
-        PoolerPause answer = answer(seen, occasion);
-        return answer == null ? null : answer.refusal();
-    }
-
-    private static @Nullable PoolerPause answer(Observation seen, Monotonic occasion) {
+    private static @Nullable PoolerPause answer(Observation seen, Monotonic since) {
         PoolerPause last = seen.poolers();
-        return last != null && last.occasion().equals(occasion) ? last : null;
+        return last != null && last.occasion().isAtOrAfter(since) ? last : null;
     }
 }

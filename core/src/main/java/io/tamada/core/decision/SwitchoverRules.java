@@ -1,5 +1,7 @@
 package io.tamada.core.decision;
 
+import io.tamada.core.switchover.SlotReadiness;
+import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
@@ -68,6 +70,14 @@ final class SwitchoverRules {
         }
         Switchover begun = begun(seen, request);
         String impossible = whyImpossible(seen, view, request, status);
+        if (impossible != null && begun != null && isPostponed(seen, view, request, begun)) {
+            // The candidate is restarted for the copy of a slot, or lags for a moment.
+            return PostponedStop.waiting(
+                    seen,
+                    begun.at(),
+                    RuleId.SWITCHOVER_PREPARES,
+                    request + ": waiting for a candidate");
+        }
         boolean mayAnswerYet =
                 whyWrong(seen, request) == null
                         && SwitchoverCheck.isAnybodySilent(request, seen.peers())
@@ -111,17 +121,49 @@ final class SwitchoverRules {
                     Plans.alive(seen),
                     LOOK_AGAIN);
         }
+        String slots = begun.stopping() ? null : whySlotsNotReady(seen, view, request);
+        if (slots != null) {
+            return isPostponed(seen, view, request, begun)
+                    ? PostponedStop.waiting(
+                            seen,
+                            begun.at(),
+                            RuleId.SWITCHOVER_PREPARES,
+                            request + ": " + slots + " yet")
+                    : cleared(seen, request, slots + "; --allow-slot-loss overrides this check");
+        }
         return stop(seen, request, begun);
     }
 
+    /// Whether a switchover that cannot proceed now still has time to wait.
+    private static boolean isPostponed(
+            Observation seen, ClusterView view, FailoverRequest request, Switchover begun) {
+        if (begun.stopping() || request.leader() == null || whyWrong(seen, request) != null) {
+            return false;
+        }
+        return !Plans.passed(seen, begun.at(), request.options().stop().waitTime())
+                || (!Plans.passed(seen, begun.at(), SlotReadiness.TIMEOUT)
+                        && whySlotsNotReady(seen, view, request) != null);
+    }
+
+    /// A failover, which names no leader, does not wait for slots.
+    private static @Nullable String whySlotsNotReady(
+            Observation seen, ClusterView view, FailoverRequest request) {
+        return request.leader() == null || request.options().allowSlotLoss()
+                ? null
+                : SlotReadiness.whyNotReady(
+                        Plans.self(seen), SwitchoverCheck.meant(request, seen.config(), view));
+    }
+
     private static Decision stop(Observation seen, FailoverRequest request, Switchover begun) {
-        Decision pause = PoolerRules.pause(seen, begun.at());
+        // A failover, which names no leader, is not held up by anybody's transaction.
+        StopOptions options =
+                request.leader() == null ? StopOptions.UNCONDITIONAL : request.options().stop();
+        Decision pause = PoolerRules.pause(seen, begun.at(), options, RuleId.SWITCHOVER_PREPARES);
         if (pause != null) {
             return pause;
         }
-        String refusal = PoolerRules.refusal(seen, begun.at());
-        // A failover, which names no leader, is not held up by anybody's transaction.
-        if (refusal != null && request.leader() != null) {
+        String refusal = PoolerRules.refusal(seen, begun.at(), options);
+        if (refusal != null) {
             return cleared(seen, request, refusal);
         }
         return new Decision(

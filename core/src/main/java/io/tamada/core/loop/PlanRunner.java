@@ -251,8 +251,8 @@ final class PlanRunner {
                 yield null;
             }
             case Action.Instance(PostgresCommand command) -> instance(command);
-            case Action.PausePoolers(Monotonic occasion) -> {
-                poolers.pause(occasion);
+            case Action.PausePoolers(Monotonic occasion, boolean abortTransactions) -> {
+                poolers.pause(occasion, abortTransactions);
                 yield null;
             }
             case Action.Exit wanted -> {

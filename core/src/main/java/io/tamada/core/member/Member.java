@@ -1,5 +1,6 @@
 package io.tamada.core.member;
 
+import java.util.List;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// @param scheduledRestart a restart of its server to come, as JSON; null for none.
 /// @param proxyUrl URL of a connection pool in front of the instance; null for none. For whoever
 ///     reads the member keys; the agents themselves do not use it.
+/// @param usableSlots the permanent logical slots that it could serve as the primary; null if it
+///     does not say. Set by Tamada only.
 /// @param rejoin where it stands on its way back; null when it is not on one. Set by Tamada only.
 @RecordBuilder
 public record Member(
@@ -43,6 +46,7 @@ public record Member(
         boolean pause,
         @Nullable RejoinNote rejoin,
         @Nullable String scheduledRestart,
+        @Nullable List<String> usableSlots,
         @Nullable String proxyUrl)
         implements MemberBuilder.With {
 
@@ -71,6 +75,7 @@ public record Member(
                 true,
                 PendingRestart.NONE,
                 false,
+                null,
                 null,
                 null,
                 null);

@@ -1,5 +1,6 @@
 package io.tamada.core.order;
 
+import io.tamada.core.cluster.StopOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,12 @@ public sealed interface Order {
     ///
     /// @param patience how long a primary may take to start before another member is let lead;
     ///     null for `primary_start_timeout`.
-    record Restart(@Nullable Duration patience) implements Order {}
+    record Restart(@Nullable Duration patience, StopOptions options) implements Order {
+
+        public Restart(@Nullable Duration patience) {
+            this(patience, StopOptions.DEFAULT);
+        }
+    }
 
     /// Replaces the data of a standby by a new copy.
     ///

@@ -3,8 +3,10 @@ package io.tamada.core.order;
 import io.tamada.core.time.Monotonic;
 import org.jspecify.annotations.Nullable;
 
-/// What came of pausing the poolers.
+/// The result of one attempt to pause the poolers.
 ///
-/// @param occasion when the switchover or the restart was begun.
+/// @param occasion identifies the attempt: when the switchover or the restart was begun, or when
+///     the repetition was due.
+/// @param at when the result was known.
 /// @param refusal why a stop would cut transactions off; null when all clients wait.
-public record PoolerPause(Monotonic occasion, @Nullable String refusal) {}
+public record PoolerPause(Monotonic occasion, Monotonic at, @Nullable String refusal) {}

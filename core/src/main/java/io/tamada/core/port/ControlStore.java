@@ -1,5 +1,6 @@
 package io.tamada.core.port;
 
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
@@ -30,6 +31,7 @@ public interface ControlStore {
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
+            FailoverRequest.Options options,
             Duration timeout);
 
     /// Takes a request back if the key still has that modification revision.

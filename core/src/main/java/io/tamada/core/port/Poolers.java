@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 public interface Poolers {
 
     /// Begins to pause them, once for each occasion.
-    void pause(Monotonic occasion);
+    ///
+    /// @param abortTransactions whether the attempt succeeds even if transactions do not end.
+    void pause(Monotonic occasion, boolean abortTransactions);
 
     /// What came of the last attempt that has ended; null before the first.
     @Nullable PoolerPause observe();

@@ -1,5 +1,6 @@
 package io.tamada.core.switchover;
 
+import io.tamada.core.member.Member;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -71,11 +72,31 @@ public final class SwitchoverCheck {
             PeerReport peer) {
         String whyNot = whyUnfit(config, leader, peer);
         if (whyNot == null) {
-            whyNot = FailsafeRaceRule.whyNotAsked(peer.name(), config, view);
+            whyNot = mayNotLead(FailsafeRaceRule.whyNotAsked(peer.name(), config, view));
         }
         return whyNot == null && request.leader() != null
-                ? SyncRace.whyForbidden(peer.name(), config, view)
+                ? mayNotLead(SyncRace.whyForbidden(peer.name(), config, view))
                 : whyNot;
+    }
+
+    private static @Nullable String mayNotLead(@Nullable String reason) {
+        return reason == null ? null : "may not lead: " + reason;
+    }
+
+    /// The members that the request could make the leader, judged by their records alone.
+    public static List<Member> meant(
+            FailoverRequest request, ClusterConfig config, ClusterView view) {
+        return view.members().stream()
+                .filter(
+                        member ->
+                                request.candidate() == null
+                                        ? !request.isLeader(member.name())
+                                                && !member.tags().neverLeads()
+                                                && SyncRace.whyForbidden(
+                                                                member.name(), config, view)
+                                                        == null
+                                        : request.isCandidate(member.name()))
+                .toList();
     }
 
     private static @Nullable String whyUnfit(
@@ -84,8 +105,9 @@ public final class SwitchoverCheck {
             case PeerReport.Unreachable(var _, String reason) -> "cannot be asked (" + reason + ")";
             case PeerReport.WithoutData _ -> "has no data";
             case PeerReport.Answered peer -> {
-                if (!isEligible(peer)) {
-                    yield "may not lead";
+                String ineligible = whyIneligible(peer);
+                if (ineligible != null) {
+                    yield mayNotLead(ineligible);
                 }
                 if (leader == null) {
                     yield null;
@@ -106,10 +128,18 @@ public final class SwitchoverCheck {
 
     /// Whether a member that was asked for by name, or any other, is there to take a vacant key.
     public static boolean isReady(PeerReport report) {
-        return report instanceof PeerReport.Answered peer && isEligible(peer);
+        return report instanceof PeerReport.Answered peer && whyIneligible(peer) == null;
     }
 
-    private static boolean isEligible(PeerReport.Answered peer) {
-        return !peer.runsAsPrimary() && !peer.tags().neverLeads() && !peer.watchdogFailed();
+    private static @Nullable String whyIneligible(PeerReport.Answered peer) {
+        if (peer.runsAsPrimary()) {
+            return "it already runs as a primary";
+        }
+        if (peer.tags().neverLeads()) {
+            return "it is tagged nofailover, or has a failover_priority of zero or less";
+        }
+        return peer.watchdogFailed()
+                ? "its required fencing (guard or watchdog) is unavailable"
+                : null;
     }
 }

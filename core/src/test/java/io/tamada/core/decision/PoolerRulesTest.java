@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class PoolerRulesTest {
 
     private static final Monotonic BEGUN = Facts.ago(1);
-    static final PoolerPause REFUSED = new PoolerPause(BEGUN, "a report runs");
+    static final PoolerPause REFUSED = new PoolerPause(BEGUN, BEGUN, "a report runs");
     private static final Action STOP = new Action.Instance(new PostgresCommand.Stop(StopMode.FAST));
 
     static Scene switchover() {
@@ -42,10 +42,14 @@ class PoolerRulesTest {
     @Test
     void theServerStopsOnlyWhenThePoolersHavePausedForThisStop() {
         for (Scene scene : List.of(switchover(), restart())) {
-            assertThat(scene.pooling(new PoolerPause(Facts.ago(60), null)).decide().plan())
-                    .contains(new Action.RenewLease(), new Action.PausePoolers(BEGUN))
+            assertThat(
+                            scene.pooling(new PoolerPause(Facts.ago(60), Facts.ago(60), null))
+                                    .decide()
+                                    .plan())
+                    .contains(new Action.RenewLease(), new Action.PausePoolers(BEGUN, false))
                     .doesNotContain(STOP);
-            assertThat(scene.pooling(new PoolerPause(BEGUN, null)).decide().plan()).contains(STOP);
+            assertThat(scene.pooling(new PoolerPause(BEGUN, BEGUN, null)).decide().plan())
+                    .contains(STOP);
             Decision refused = scene.pooling(REFUSED).decide();
             assertThat(refused.plan()).doesNotContain(STOP);
             assertThat(refused.because()).contains("a report runs");

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class NoPoolers implements Poolers {
 
     @Override
-    public void pause(Monotonic occasion) {}
+    public void pause(Monotonic occasion, boolean abortTransactions) {}
 
     @Override
     public @Nullable PoolerPause observe() {

@@ -118,7 +118,8 @@ public final class ClusterViewCodec {
                         request.candidate(),
                         request.scheduledAt(),
                         request.scheduledEpochMillis(),
-                        key.modRevision());
+                        key.modRevision(),
+                        request.options());
     }
 
     private FailsafeMembers failsafe(@Nullable KeyValue key) {

@@ -1,5 +1,7 @@
 package io.tamada.dcs.codec;
 
+import java.util.ArrayList;
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
@@ -71,6 +73,9 @@ public final class MemberCodec {
             if (member.whyNot() != null) {
                 own.put("why_not", member.whyNot());
             }
+            if (member.usableSlots() != null) {
+                member.usableSlots().forEach(own.putArray("usable_slots")::add);
+            }
             RejoinNote note = member.rejoin();
             if (note != null) {
                 ObjectNode rejoin = own.putObject("rejoin");
@@ -134,12 +139,23 @@ public final class MemberCodec {
                 .restart(restart(json))
                 .pause(Json.isTrue(json, "pause"))
                 .rejoin(rejoin(own))
+                .usableSlots(usableSlots(own))
                 .scheduledRestart(
                         json.get("scheduled_restart") instanceof ObjectNode planned
                                 ? Json.text(planned)
                                 : null)
                 .proxyUrl(text(json, "proxy_url"))
                 .build();
+    }
+
+    private static @Nullable List<String> usableSlots(ObjectNode own) {
+        JsonNode slots = own.path("usable_slots");
+        if (!slots.isArray()) {
+            return null;
+        }
+        List<String> names = new ArrayList<>();
+        slots.forEach(name -> names.add(name.asText()));
+        return names;
     }
 
     private static @Nullable RejoinNote rejoin(ObjectNode own) {

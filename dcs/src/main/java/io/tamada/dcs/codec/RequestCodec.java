@@ -1,5 +1,8 @@
 package io.tamada.dcs.codec;
 
+import io.tamada.core.wal.Timeline;
+import java.time.Duration;
+import io.tamada.core.cluster.StopOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.FailoverRequest;
@@ -33,16 +36,49 @@ public final class RequestCodec {
         String at = nonEmpty(Json.scalar(json, "scheduled_at"));
         return leader == null && candidate == null && at == null
                 ? new Said<>(null)
-                : new Said<>(new FailoverRequest(leader, candidate, at, epochMillis(at), 0));
+                : new Said<>(
+                        new FailoverRequest(
+                                leader,
+                                candidate,
+                                at,
+                                epochMillis(at),
+                                0,
+                                options(json.path("tamada"))));
     }
 
-    /// A request for another leader, as Patroni writes it.
+    /// A field that cannot be read overrides nothing.
+    private static FailoverRequest.Options options(JsonNode own) {
+        long waitMillis =
+                Math.clamp(own.path("wait_ms").asLong(), 0, StopOptions.MAX_WAIT.toMillis());
+        int timeline = own.path("former_primary_off_on_timeline").intValue();
+        return new FailoverRequest.Options(
+                new StopOptions(
+                        Duration.ofMillis(waitMillis),
+                        own.path("abort_transactions").booleanValue()),
+                own.path("allow_slot_loss").booleanValue(),
+                timeline > 0 ? new Timeline(timeline) : null);
+    }
+
+    /// A request for another leader, as Patroni writes it. The options are in an object of their
+    /// own, which Patroni and older agents ignore.
     public static Bytes encode(
-            @Nullable String leader, @Nullable String candidate, @Nullable String scheduledAt) {
+            @Nullable String leader,
+            @Nullable String candidate,
+            @Nullable String scheduledAt,
+            FailoverRequest.Options options) {
         ObjectNode json = Json.object();
         putIfAny(json, "leader", leader);
         putIfAny(json, "member", candidate);
         putIfAny(json, "scheduled_at", scheduledAt);
+        if (!options.equals(FailoverRequest.Options.NONE)) {
+            ObjectNode own = json.putObject("tamada");
+            own.put("wait_ms", options.stop().waitTime().toMillis());
+            own.put("abort_transactions", options.stop().abortTransactions());
+            own.put("allow_slot_loss", options.allowSlotLoss());
+            if (options.formerPrimaryOff() != null) {
+                own.put("former_primary_off_on_timeline", options.formerPrimaryOff().id());
+            }
+        }
         return Json.write(json);
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.codec;
 
+import io.tamada.core.cluster.StopOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterView;
@@ -45,6 +46,37 @@ final class ClusterViewCodecTest {
 
     private ClusterView view() {
         return codec.decode(9, keys);
+    }
+
+    @Test
+    void theOptionsOfARequestAreReadBackAndUnreadableOnesOverrideNothing() {
+        var options =
+                new FailoverRequest.Options(
+                        new StopOptions(Duration.ofSeconds(90), true), true, new Timeline(4));
+        put("failover", RequestCodec.encode("a", "b", null, options).text());
+        assertThat(view().failover()).extracting(FailoverRequest::options).isEqualTo(options);
+
+        put(
+                "failover",
+                "{\"member\":\"b\",\"tamada\":{\"wait_ms\":-1,\"former_primary_off_on_timeline\":true}}");
+        assertThat(view().failover())
+                .extracting(FailoverRequest::options)
+                .isEqualTo(FailoverRequest.Options.NONE);
+        assertThat(RequestCodec.encode(null, "b", null, FailoverRequest.Options.NONE).text())
+                .isEqualTo("{\"member\":\"b\"}");
+    }
+
+    @Test
+    void anEmptyListOfUsableSlotsDiffersFromNoList() {
+        Member plain = Member.at(A, "http://10.1.0.11:8008/patroni").withIdentity("b7f0");
+        for (Member member :
+                List.of(
+                        plain,
+                        plain.withUsableSlots(List.of()),
+                        plain.withUsableSlots(List.of("feed")))) {
+            put("members/a", MemberCodec.encode(member).text());
+            assertThat(view().members()).containsExactly(member);
+        }
     }
 
     @Test

@@ -99,7 +99,11 @@ public final class ControlApi {
         this.leaders =
                 new LeaderRequests(
                         new LeaderRequests.Ports(
-                                ports.store(), ports.peers(), ports.poolers(), waits));
+                                ports.store(),
+                                ports.peers(),
+                                ports.poolers(),
+                                ports.snapshots(),
+                                waits));
         this.configs = new ConfigRequests(ports.store(), ports.check(), ports.snapshots(), waits);
         this.servers =
                 new ServerRequests(
@@ -201,7 +205,9 @@ public final class ControlApi {
     private Reply changeLeader(Request request, LeaderRequests.Action action) {
         return withObject(
                 request,
-                knownFields(LeaderRequests.FIELDS, body -> leaders.post(action, body, now())));
+                knownFields(
+                        LeaderRequests.FIELDS,
+                        body -> leaders.post(action, body, now(), request.operator() != null)));
     }
 
     private Reply poolerStep(ObjectNode body) {

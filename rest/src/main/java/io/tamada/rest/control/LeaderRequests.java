@@ -1,28 +1,24 @@
 package io.tamada.rest.control;
 
+import io.tamada.core.failover.FailsafeRaceRule;
+import io.tamada.core.switchover.SlotReadiness;
+import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.Snapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderKey;
-import io.tamada.core.cluster.SyncState;
-import io.tamada.core.cluster.SynchronousMode;
-import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
-import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.PeerProbe;
-import io.tamada.core.switchover.SwitchoverCheck;
 import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +31,6 @@ final class LeaderRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRequests.class);
 
-    /// As long as the members give each other; whoever was too slow is asked once more, with the
-    /// longer patience of an operator.
-    private static final List<Duration> PEERS_WITHIN =
-            List.of(Duration.ofSeconds(2), Duration.ofSeconds(5));
-
     private static final String SCHEDULED_AT = "scheduled_at";
     private static final Duration STORE_WITHIN = Duration.ofSeconds(5);
 
@@ -47,7 +38,12 @@ final class LeaderRequests {
     private static final Duration RESULT_WITHIN = Duration.ofSeconds(20);
 
     /// @param waits stands still for a moment between two looks at the store.
-    record Ports(ControlStore store, PeerProbe peers, PoolerApi poolers, Waiting waits) {}
+    record Ports(
+            ControlStore store,
+            PeerProbe peers,
+            PoolerApi poolers,
+            SnapshotBoard snapshots,
+            Waiting waits) {}
 
     enum Action {
         SWITCHOVER,
@@ -71,7 +67,14 @@ final class LeaderRequests {
             Action action,
             @Nullable String leader,
             @Nullable String candidate,
-            @Nullable String scheduledAt) {}
+            @Nullable String scheduledAt,
+            FailoverRequest.Options options,
+            boolean explain) {
+
+        FailoverRequest request() {
+            return new FailoverRequest(leader, candidate, null, null, 0, options);
+        }
+    }
 
     private final Ports ports;
 
@@ -80,7 +83,16 @@ final class LeaderRequests {
     }
 
     /// `member` is what older clients call the candidate.
-    static final Set<String> FIELDS = Set.of("leader", "candidate", "member", SCHEDULED_AT);
+    static final Set<String> FIELDS =
+            Set.of(
+                    "leader",
+                    "candidate",
+                    "member",
+                    SCHEDULED_AT,
+                    RequestOptions.WAIT,
+                    RequestOptions.ABORT_TRANSACTIONS,
+                    RequestOptions.ALLOW_SLOT_LOSS,
+                    RequestOptions.FORMER_PRIMARY_IS_OFF);
 
     private static @Nullable String whyNotUnderstood(ObjectNode body) {
         JsonNode at = body.path(SCHEDULED_AT);
@@ -89,10 +101,16 @@ final class LeaderRequests {
                 : null;
     }
 
-    Reply post(Action asked, ObjectNode body, Instant now) {
+    /// @param explain whether reasons are appended to Patroni's sentences. Patroni's clients get
+    ///     the sentence alone, because some of them compare the whole body.
+    Reply post(Action asked, ObjectNode body, Instant now, boolean explain) {
         String unclear = whyNotUnderstood(body);
         if (unclear != null) {
             return Reply.sentence(400, unclear);
+        }
+        String invalid = whyOptionsInvalid(asked, body);
+        if (invalid != null) {
+            return Reply.sentence(400, invalid);
         }
         String leader = Body.text(body, "leader");
         String candidate = Body.text(body, "candidate");
@@ -129,14 +147,45 @@ final class LeaderRequests {
                     "received failover request with leader specified - performing switchover instead");
             action = Action.SWITCHOVER;
         }
-        Wanted wanted = new Wanted(action, leader, candidate, scheduled);
+        FailoverRequest.Options options =
+                new FailoverRequest.Options(
+                        RequestOptions.stop(body),
+                        Body.truth(body, RequestOptions.ALLOW_SLOT_LOSS),
+                        view.leader() == null
+                                        && Body.truth(body, RequestOptions.FORMER_PRIMARY_IS_OFF)
+                                ? FailsafeRaceRule.newestTimeline(view)
+                                : null);
+        Wanted wanted = new Wanted(action, leader, candidate, scheduled, options, explain);
         if (scheduled == null) {
-            String impossible = whyImpossible(wanted, view, config);
-            if (impossible != null) {
-                return Reply.sentence(412, impossible);
+            CandidateCheck.Refusal refusal =
+                    new CandidateCheck(ports.peers(), wanted.request(), view).refusal();
+            if (refusal != null) {
+                return Reply.sentence(412, text(refusal, wanted));
             }
         }
+        if (options.formerPrimaryOff() != null) {
+            LOG.warn(
+                    "The operator confirms that the former primary is off; {} may be promoted even if the failsafe key does not name it",
+                    candidate);
+        }
         return write(wanted, view, config);
+    }
+
+    private static @Nullable String whyOptionsInvalid(Action asked, ObjectNode body) {
+        String invalid = RequestOptions.whyInvalid(body);
+        if (invalid != null) {
+            return invalid;
+        }
+        if (asked == Action.FAILOVER && Body.text(body, "leader") == null) {
+            return RequestOptions.stop(body).waitTime().isPositive()
+                    ? RequestOptions.WAIT
+                            + " applies to a switchover only; a failover does not wait"
+                    : null;
+        }
+        return Body.truth(body, RequestOptions.FORMER_PRIMARY_IS_OFF)
+                ? RequestOptions.FORMER_PRIMARY_IS_OFF
+                        + " applies only to a failover that names no leader"
+                : null;
     }
 
     private static @Nullable Reply whyRefused(
@@ -162,73 +211,6 @@ final class LeaderRequests {
         return why == null ? null : Reply.sentence(400, why);
     }
 
-    /// Null when somebody could take over, as far as can be told from here.
-    private @Nullable String whyImpossible(Wanted wanted, ClusterView view, ClusterConfig config) {
-        LeaderKey leader = view.leader();
-        String word = wanted.action().word();
-        if (wanted.leader() != null
-                && (leader == null || !leader.name().value().equals(wanted.leader()))) {
-            return "leader name does not match";
-        }
-        boolean listedOnly =
-                config.synchronous().mode() == SynchronousMode.ON
-                        && wanted.action() == Action.SWITCHOVER;
-        SyncState sync = view.sync();
-        List<Member> fit = new ArrayList<>();
-        for (Member member : view.members()) {
-            boolean leads = leader != null && member.name().equals(leader.name());
-            boolean asked =
-                    wanted.candidate() == null
-                            ? !leads && (!listedOnly || isListed(sync, member))
-                            : member.name().value().equals(wanted.candidate());
-            if (asked) {
-                fit.add(member);
-            }
-        }
-        if (wanted.candidate() != null) {
-            if (fit.isEmpty()) {
-                return "candidate does not exists";
-            }
-            if (listedOnly && !isListed(sync, fit.getFirst())) {
-                return "candidate name does not match with sync_standby";
-            }
-        } else if (fit.isEmpty()) {
-            return word
-                    + (listedOnly
-                            ? " is not possible: can not find sync_standby"
-                            : " is not possible: cluster does not have members except leader");
-        }
-        FailoverRequest request =
-                new FailoverRequest(wanted.leader(), wanted.candidate(), null, null, 0);
-        Member led = view.leaderMember();
-        SwitchoverCheck.Leader position =
-                led == null
-                        ? null
-                        : new SwitchoverCheck.Leader(led.timeline(), view.leaderPosition());
-        for (Duration patience : PEERS_WITHIN) {
-            if (fit.isEmpty()) {
-                break;
-            }
-            Set<MemberName> silent = new HashSet<>();
-            for (PeerReport report : ports.peers().ask(fit, patience)) {
-                String why = SwitchoverCheck.whyNot(request, config, view, position, report);
-                if (why == null) {
-                    return null;
-                }
-                LOG.warn("{} cannot take over: it {}", report.name(), why);
-                if (report instanceof PeerReport.Unreachable) {
-                    silent.add(report.name());
-                }
-            }
-            fit.removeIf(member -> !silent.contains(member.name()));
-        }
-        return word + " is not possible: no good candidates have been found";
-    }
-
-    private static boolean isListed(@Nullable SyncState sync, Member member) {
-        return sync != null && sync.lists(member.name());
-    }
-
     private Reply write(Wanted wanted, ClusterView view, ClusterConfig config) {
         long sentNanos = System.nanoTime();
         WriteOutcome outcome =
@@ -237,6 +219,7 @@ final class LeaderRequests {
                                 wanted.leader(),
                                 wanted.candidate(),
                                 wanted.scheduledAt(),
+                                wanted.options(),
                                 STORE_WITHIN);
         if (!(outcome instanceof WriteOutcome.Done)) {
             return Reply.sentence(503, "failed to write failover key into DCS");
@@ -244,8 +227,7 @@ final class LeaderRequests {
         if (wanted.scheduledAt() != null) {
             return Reply.sentence(202, wanted.action().title() + " scheduled");
         }
-        LeaderKey before = view.leader();
-        Reply reply = result(wanted, before == null ? null : before.name().value(), config);
+        Reply reply = result(wanted, view, config);
         Member stopped = view.leaderMember();
         return stopped == null || wanted.action() == Action.FAILOVER
                 ? reply
@@ -255,25 +237,69 @@ final class LeaderRequests {
     }
 
     /// Looks at the store until another member leads or the request is gone.
-    private Reply result(Wanted wanted, @Nullable String before, ClusterConfig config) {
-        Duration patience = config.loopWait().multipliedBy(2);
+    private Reply result(Wanted wanted, ClusterView before, ClusterConfig config) {
+        Duration twoCycles = config.loopWait().multipliedBy(2);
+        Duration timeout =
+                (twoCycles.compareTo(RESULT_WITHIN) > 0 ? twoCycles : RESULT_WITHIN)
+                        .plus(wanted.options().stop().waitTime());
+        Member former = before.leaderMember();
         Waiting.Deadline deadline =
                 ports.waits()
-                        .until(patience.compareTo(RESULT_WITHIN) > 0 ? patience : RESULT_WITHIN);
+                        .until(
+                                former == null || former.usableSlots() == null
+                                        ? timeout
+                                        : timeout.plus(SlotReadiness.TIMEOUT));
         while (deadline.pause()) {
             if (!(ports.store().read(STORE_WITHIN) instanceof Sight.Seen(ClusterView view, _))) {
                 continue;
             }
             LeaderKey leader = view.leader();
-            if (leader != null && !leader.name().value().equals(before)) {
+            if (leader != null
+                    && (before.leader() == null || !leader.name().equals(before.leader().name()))) {
                 return Reply.sentence(200, success(wanted, leader.name().value()));
             }
-            FailoverRequest pending = view.failover();
-            if (pending == null && leader != null) {
-                return Reply.sentence(503, wanted.action().title() + " failed");
+            if (view.failover() == null && leader != null) {
+                return Reply.sentence(
+                        503, wanted.action().title() + " failed" + whyFailed(wanted, view));
             }
         }
-        return Reply.sentence(503, wanted.action().title() + " status unknown");
+        return Reply.sentence(
+                503, wanted.action().title() + " status unknown" + whyPending(wanted));
+    }
+
+    /// The leader has removed the request. The checks are repeated to find its reason.
+    private String whyFailed(Wanted wanted, ClusterView view) {
+        CandidateCheck check = new CandidateCheck(ports.peers(), wanted.request(), view);
+        String slots = check.slotRefusal();
+        if (slots != null) {
+            return "\n" + slots;
+        }
+        CandidateCheck.Refusal refusal = wanted.explain() ? check.refusal() : null;
+        return refusal == null ? "" : "\n" + text(refusal, wanted);
+    }
+
+    /// Only the candidate itself knows why it has not taken the free leader lock.
+    private String whyPending(Wanted wanted) {
+        if (!wanted.explain()) {
+            return "";
+        }
+        Snapshot now = ports.snapshots().latest();
+        Member self = now == null ? null : now.self();
+        return now != null
+                        && self != null
+                        && now.whyNot() != null
+                        && wanted.request().isCandidate(self.name())
+                ? "\n"
+                        + Reply.plain(
+                                "The request is still pending. %s has not taken over: %s."
+                                        .formatted(self.name(), now.whyNot()))
+                : "\nThe request is still pending. `tamada why` shows what the members are waiting for.";
+    }
+
+    private static String text(CandidateCheck.Refusal refusal, Wanted wanted) {
+        return !refusal.reasons().isEmpty() && (wanted.explain() || refusal.hasOverride())
+                ? refusal.sentence() + "\n" + refusal.reasons()
+                : refusal.sentence();
     }
 
     private static String success(Wanted wanted, String leader) {
@@ -288,13 +314,13 @@ final class LeaderRequests {
                                 wanted.candidate());
     }
 
-    /// Takes a scheduled switchover back.
+    /// Cancels a switchover that is scheduled or waiting.
     Reply delete() {
         if (!(ports.store().read(STORE_WITHIN) instanceof Sight.Seen(ClusterView view, _))) {
             return Reply.sentence(503, "the cluster cannot be read from the store");
         }
         FailoverRequest request = view.failover();
-        if (request == null || request.scheduledAt() == null) {
+        if (request == null || !request.isCancellable()) {
             return Reply.sentence(404, "no switchover is scheduled");
         }
         return switch (ports.store().clearRequest(request.revision(), STORE_WITHIN)) {

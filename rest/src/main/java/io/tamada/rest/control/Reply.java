@@ -39,6 +39,11 @@ public record Reply(int status, Form form, String text, SequencedMap<String, Str
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    /// For names and reasons from elsewhere: a sentence is served as HTML, as in Patroni.
+    static String plain(String text) {
+        return text.replaceAll("[<>&\\p{Cntrl}]", "?");
+    }
+
     Reply followedBy(String more) {
         return new Reply(status, form, text + more, headers);
     }

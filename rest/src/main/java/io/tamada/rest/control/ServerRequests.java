@@ -1,5 +1,6 @@
 package io.tamada.rest.control;
 
+import io.tamada.core.decision.RuleId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
@@ -98,13 +99,13 @@ final class ServerRequests {
             LOG.warn("{}", refusal);
             return Reply.sentence(503, refusal);
         }
-        Ticket ticket = orders.place(new Order.Restart(filter(body).patience()), time.now());
+        Ticket ticket = orders.place(order(body), time.now());
         if (ticket == null) {
             return Reply.sentence(503, underWay());
         }
         wake.run();
         Reply reply =
-                switch (await(ticket, RESTART_WITHIN)) {
+                switch (await(ticket, RESTART_WITHIN.plus(RequestOptions.stop(body).waitTime()))) {
                     case Outcome.Done() -> Reply.sentence(200, "restarted successfully");
                     case Outcome.Failed(String reason) -> {
                         LOG.warn("the restart has failed: {}", reason);
@@ -134,6 +135,10 @@ final class ServerRequests {
                         + "\nThe server is still running. Fix the problem and repeat the restart, or use"
                         + " tamada restart --skip-start-check to restart anyway."
                 : null;
+    }
+
+    private static Order order(ObjectNode body) {
+        return new Order.Restart(filter(body).patience(), RequestOptions.stop(body));
     }
 
     private Reply plan(String when, ObjectNode body, Snapshot now) {
@@ -171,11 +176,7 @@ final class ServerRequests {
         } else {
             why = whyNotStopped(entry.conditions(), now);
         }
-        if (why == null
-                && orders.place(
-                                new Order.Restart(filter(entry.conditions()).patience()),
-                                time.now())
-                        == null) {
+        if (why == null && orders.place(order(entry.conditions()), time.now()) == null) {
             why = underWay();
         }
         if (why == null) {
@@ -187,9 +188,22 @@ final class ServerRequests {
     }
 
     Reply forget() {
-        return planned.cancel()
-                ? Reply.sentence(200, "scheduled restart deleted")
-                : Reply.sentence(404, "no restarts are scheduled");
+        if (planned.cancel()) {
+            return Reply.sentence(200, "scheduled restart deleted");
+        }
+        Snapshot now = snapshots.latest();
+        Ticket ticket = orders.latest();
+        if (now != null
+                && now.decision().rule() == RuleId.RESTART_PREPARES
+                && ticket != null
+                && ticket.isOpen()
+                && ticket.order() instanceof Order.Restart restart
+                && restart.options().waitTime().isPositive()) {
+            orders.end(new Outcome.Failed("it was cancelled while it waited"));
+            wake.run();
+            return Reply.sentence(200, "waiting restart cancelled");
+        }
+        return Reply.sentence(404, "no restarts are scheduled");
     }
 
     private String underWay() {
@@ -240,7 +254,7 @@ final class ServerRequests {
                         return Body.noTruth(field.getKey(), field.getValue());
                     }
                 }
-                case "schedule" -> {
+                case "schedule", RequestOptions.WAIT, RequestOptions.ABORT_TRANSACTIONS -> {
                     // Looked at later.
                 }
                 default -> {
@@ -248,7 +262,7 @@ final class ServerRequests {
                 }
             }
         }
-        return null;
+        return RequestOptions.whyInvalid(body);
     }
 
     private static Filter filter(ObjectNode body) {

@@ -1,0 +1,49 @@
+package io.tamada.rest.control;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.cluster.StopOptions;
+import io.tamada.core.time.Durations;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The fields of `/switchover`, `/failover` and `/restart` that Patroni does not have.
+public final class RequestOptions {
+
+    public static final String WAIT = "wait";
+    public static final String ABORT_TRANSACTIONS = "abort_transactions";
+    public static final String ALLOW_SLOT_LOSS = "allow_slot_loss";
+    public static final String FORMER_PRIMARY_IS_OFF = "former_primary_is_off";
+
+    private RequestOptions() {}
+
+    /// Null if all of these fields are absent or valid.
+    static @Nullable String whyInvalid(ObjectNode body) {
+        for (String field : List.of(ABORT_TRANSACTIONS, ALLOW_SLOT_LOSS, FORMER_PRIMARY_IS_OFF)) {
+            JsonNode value = body.path(field);
+            if (body.hasNonNull(field) && Body.truth(value) == null) {
+                return Body.noTruth(field, value);
+            }
+        }
+        Duration wait = waitTime(body);
+        return wait == null || wait.compareTo(StopOptions.MAX_WAIT) > 0
+                ? "%s is %s, expected a time of at most %d minutes, such as 60 or \"5min\""
+                        .formatted(
+                                WAIT,
+                                Reply.plain(Body.write(body.path(WAIT))),
+                                StopOptions.MAX_WAIT.toMinutes())
+                : null;
+    }
+
+    /// Of a body that [#whyInvalid] has accepted.
+    static StopOptions stop(ObjectNode body) {
+        Duration wait = waitTime(body);
+        return new StopOptions(
+                wait == null ? Duration.ZERO : wait, Body.truth(body, ABORT_TRANSACTIONS));
+    }
+
+    private static @Nullable Duration waitTime(ObjectNode body) {
+        return body.hasNonNull(WAIT) ? Durations.parse(body.path(WAIT).asText()) : Duration.ZERO;
+    }
+}
