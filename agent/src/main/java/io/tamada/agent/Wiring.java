@@ -276,6 +276,7 @@ public final class Wiring {
             var operators =
                     new PatroniControlStore(beside.kv(), settings.namespace(), settings.scope());
             control.connect(operators);
+            monitoring.connect(beside);
             try (AgentJournal.InStore _ = journal.connect(settings.name(), operators);
                     EventKeeper events = monitoring.events()) {
                 events.start(operators, journal.incidents()::whyGone);

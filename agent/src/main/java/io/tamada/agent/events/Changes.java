@@ -1,5 +1,8 @@
 package io.tamada.agent.events;
 
+import io.tamada.core.failover.LeaderChangeDetector;
+import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.decision.TermCauses;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
@@ -39,9 +42,6 @@ final class Changes {
 
     /// More than a WAL segment, whose switch is no lag.
     private static final long LEAST_LAG_BYTES = 32L << 20;
-
-    private static final Set<String> HANDED_OVER =
-            Set.of(RuleId.SWITCHOVER_HANDS_OVER.code(), RuleId.SHUTDOWN_HANDS_OVER.code());
 
     /// What etcd knows of the causes; asked only when something has happened.
     interface Causes {
@@ -112,10 +112,7 @@ final class Changes {
             if (key == null) {
                 if (!told.leaderless() && lasts("no leader", LASTING)) {
                     told = told.withLeaderless(true);
-                    news.add(
-                            ClusterEvent.of(EventKind.LEADER_LOST, told.leader(), "nobody leads")
-                                    .withRule(turn.decision().rule().code())
-                                    .withReason(turn.decision().because()));
+                    news.add(leaderLost());
                 }
                 return told.leaderless();
             }
@@ -158,12 +155,27 @@ final class Changes {
             return true;
         }
 
+        /// This member's own decision is given only if it is about the election.
+        private ClusterEvent leaderLost() {
+            ClusterEvent event =
+                    ClusterEvent.of(EventKind.LEADER_LOST, told.leader(), "nobody leads");
+            RuleId rule = turn.decision().rule();
+            var detector = new LeaderChangeDetector(view, LeaderChange.Evidence.none(0));
+            List<String> candidates = detector.candidates();
+            String reason =
+                    candidates.isEmpty()
+                            ? "no member is eligible yet (" + detector.obstacles() + ")"
+                            : LeaderChangeDetector.oneOf(candidates) + " can take over";
+            return event.withRule(TermCauses.declinesLock(rule.code()) ? rule.code() : "")
+                    .withReason(turn.config().pause() ? "the cluster is paused" : reason);
+        }
+
         private void newLeader(String name, Takeover takeover, LeaderTerm.@Nullable Turn end) {
             String rule = takeover.wonBy() == null ? "" : takeover.wonBy().code();
             String before = told.leader();
             if (!before.isEmpty() && !before.equals(name)) {
                 boolean asked = before.equals(takeover.askedOf());
-                boolean planned = end == null ? asked : HANDED_OVER.contains(end.rule());
+                boolean planned = end == null ? asked : TermCauses.isPlanned(end);
                 // A member's key is on the same lease as the leader key.
                 boolean ranOut = end == null && !asked && view.member(before) == null;
                 String reason = ranOut ? whyGone.apply(before) : before + " has left no reason";
@@ -184,7 +196,15 @@ final class Changes {
                                         asked || takeover.wonBy() == RuleId.REQUESTED_TAKES_OVER
                                                 ? whoAsked()
                                                 : "")
-                                .phases(takeover.phases(turn.timing().ttl(), ranOut))
+                                .phases(
+                                        takeover.phases(
+                                                turn.timing().ttl(),
+                                                ranOut
+                                                        || (end != null
+                                                                && end.sentence()
+                                                                        .equals(
+                                                                                TermCauses
+                                                                                        .LEASE_EXPIRED))))
                                 .build());
             }
             news.add(
@@ -245,6 +265,9 @@ final class Changes {
                                         "it has been away for %d minutes"
                                                 .formatted(GONE_FOR_GOOD.toMinutes())));
                 return null;
+            }
+            if (member != null && MemberHealth.awaitsLeader(view, member)) {
+                return before;
             }
             String trouble = MemberHealth.trouble(view, member);
             if (trouble != null) {

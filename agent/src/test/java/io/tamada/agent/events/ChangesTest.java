@@ -157,6 +157,32 @@ class ChangesTest implements Changes.Causes {
     }
 
     @Test
+    void aStandbyIsNotBlamedWhileThereIsNoPrimaryToStreamFrom() {
+        view =
+                view.withMembers(
+                        List.of(
+                                standby("a").withState(MemberState.CRASHED),
+                                standby("b").withReplicationState(null)));
+        assertThat(newsAt(1)).isEmpty();
+        assertThat(newsAt(11)).containsExactly("node_unhealthy a");
+    }
+
+    @Test
+    void aLostLeaderIsReportedWithWhatKeepsEachMemberFromTakingOver() {
+        view =
+                view.withLeader(null)
+                        .withMembers(
+                                List.of(
+                                        standby("b")
+                                                .withWhyNot("its script said password=hidden")));
+        assertThat(newsAt(1)).isEmpty();
+        assertThat(newsAt(11)).contains("leader_lost a");
+        assertThat(log.json())
+                .contains("no member is eligible yet (b: its script said")
+                .doesNotContain("hidden");
+    }
+
+    @Test
     void aMemberWithAnOlderViewTakesNothingBack() {
         ClusterView older = view;
         leads("b", 2);

@@ -1,5 +1,7 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.cli.view.LeaderChangeReader;
+import io.tamada.core.failover.LeaderChange;
 import io.tamada.agent.node.NodeVolume;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.settings.AgentSettings;
@@ -79,7 +81,8 @@ public final class DoctorCommand extends StoreCommand {
         node.votes(votes);
         ClusterView view = view(settings, scope, diagnosis, managedEtcd);
         if (view != null) {
-            cluster(settings, scope, view, diagnosis);
+            LeaderChange change = LeaderChangeReader.read(settings, scope, view);
+            cluster(settings, scope, view, change, diagnosis);
             if (view.config() != null && view.config().pooling().enabled()) {
                 poolers(MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
             }
@@ -89,7 +92,9 @@ public final class DoctorCommand extends StoreCommand {
                     leader == null
                             ? null
                             : HostPort.ofUrl(leader.connUrl(), DsnCommand.POSTGRES_PORT);
-            if (agent != null && server != null) {
+            if (agent != null
+                    && server != null
+                    && (change == null || change.phase() == LeaderChange.Phase.RECONNECTION)) {
                 node.privileges(agent, server);
             }
             proxy(diagnosis, server);
@@ -149,14 +154,18 @@ public final class DoctorCommand extends StoreCommand {
     }
 
     private static void cluster(
-            StoreSettings settings, String scope, ClusterView view, Diagnosis diagnosis)
+            StoreSettings settings,
+            String scope,
+            ClusterView view,
+            @Nullable LeaderChange change,
+            Diagnosis diagnosis)
             throws StoreOptions.Failure {
         MemberApi api = new MemberApi(settings);
         Map<String, MemberChecks.Said> said = new TreeMap<>();
         for (Member member : view.members()) {
             said.put(member.name().value(), ask(api, member));
         }
-        MemberChecks checks = new MemberChecks(scope, diagnosis);
+        MemberChecks checks = new MemberChecks(scope, diagnosis, change);
         checks.times(view);
         checks.leader(view, said);
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());

@@ -1,5 +1,6 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.core.failover.LeaderChange;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SettingsAsWritten;
 import io.tamada.agent.settings.UnknownKeys;
@@ -40,8 +41,15 @@ final class MemberChecks {
 
     private final String scope;
     private final Diagnosis diagnosis;
+    private final @Nullable LeaderChange change;
 
     MemberChecks(String scope, Diagnosis diagnosis) {
+        this(scope, diagnosis, null);
+    }
+
+    /// @param change the failover or switchover in progress, or null.
+    MemberChecks(String scope, Diagnosis diagnosis, @Nullable LeaderChange change) {
+        this.change = change;
         this.scope = scope;
         this.diagnosis = diagnosis;
     }
@@ -122,11 +130,21 @@ final class MemberChecks {
     }
 
     void leader(ClusterView view, Map<String, Said> said) {
+        if (change != null) {
+            LeaderChangeCheck.report(change, diagnosis);
+            if (change.phase() != LeaderChange.Phase.RECONNECTION) {
+                return;
+            }
+        }
         if (view.leader() == null) {
             vacant(view);
             return;
         }
         String leader = view.leader().name().value();
+        Said own = said.get(leader);
+        if (own != null && own.status() == null) {
+            LeaderChangeCheck.reportUnreachableLeader(view, leader, diagnosis);
+        }
         boolean agreed = true;
         for (Map.Entry<String, Said> member : said.entrySet()) {
             JsonNode why = member.getValue().why();
@@ -204,7 +222,9 @@ final class MemberChecks {
                 published == null || published.replicationState() == null
                         ? status.path("replication_state").asText(null)
                         : published.replicationState();
-        if (!state.equals("running") && !state.equals("streaming")) {
+        if (change != null && change.inTransition().contains(name)) {
+            diagnosis.ok(name, "waits for the " + change.kind().label() + " to finish");
+        } else if (!state.equals("running") && !state.equals("streaming")) {
             diagnosis.fail(name, "its server is " + state, "tamada events " + name + " tells why");
         } else if (status.path("tamada").has("login_failure")) {
             diagnosis.fail(

@@ -1,5 +1,6 @@
 package io.tamada.cli.view;
 
+import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.slot.SlotName;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -64,6 +65,13 @@ public final class ListCommand extends StoreCommand {
             for (StoreOptions.Cluster cluster : StoreOptions.read(settings, wanted)) {
                 text.append(new MemberRows(cluster).write(output.format(), extended));
                 if (output.format().isForPeople()) {
+                    LeaderChange change =
+                            LeaderChangeReader.read(settings, cluster.scope(), cluster.view());
+                    if (change != null) {
+                        text.append(' ')
+                                .append(ClusterEvents.plain(change.sentence()))
+                                .append('\n');
+                    }
                     text.append(warning(EtcdVotes.read(settings), cluster));
                 }
             }

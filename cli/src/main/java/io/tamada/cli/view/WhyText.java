@@ -35,16 +35,6 @@ record WhyText(
     private static final String RULES =
             "To list the rules and their codes, run: tamada why --rules\n";
 
-    /// Only in these decisions is `why_not` the reason of the decision itself.
-    private static final Set<String> DECLINING =
-            Set.of(
-                    RuleId.RACE_NOT_OURS.code(),
-                    RuleId.RACE_CONSENTED.code(),
-                    RuleId.RACE_UNFENCED.code(),
-                    RuleId.REQUESTED_AWAITED.code(),
-                    RuleId.RACE_STORE_DOUBTED.code(),
-                    RuleId.LEADER_KEY_DOUBTED.code());
-
     /// @param only the member that is asked about; null for the cluster.
     /// @param causes as [Causes] tells them.
     String of(@Nullable String only, String causes) {
@@ -269,7 +259,7 @@ record WhyText(
             String rule = answer.path("decision").path("rule").asText();
             return "may not, because: "
                     + answer.path("why_not").asText()
-                    + (DECLINING.contains(rule) ? " [" + rule + "]" : "");
+                    + (TermCauses.declinesLock(rule) ? " [" + rule + "]" : "");
         }
         return "nothing speaks against it";
     }

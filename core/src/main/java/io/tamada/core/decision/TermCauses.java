@@ -55,6 +55,17 @@ public final class TermCauses {
                     RuleId.SHUTDOWN_IN_PAUSE,
                     RuleId.SWITCHOVER_HANDS_OVER);
 
+    private static final Set<RuleId> DECLINES =
+            EnumSet.of(
+                    RuleId.RACE_NOT_OURS,
+                    RuleId.RACE_SERVER_NOT_READY,
+                    RuleId.RACE_UNFENCED,
+                    RuleId.RACE_CONSENTED,
+                    RuleId.RACE_STORE_DOUBTED,
+                    RuleId.LEADER_KEY_DOUBTED,
+                    RuleId.CLUSTER_RECORDED,
+                    RuleId.REQUESTED_AWAITED);
+
     private TermCauses() {}
 
     public static boolean explainsStart(RuleId rule) {
@@ -63,6 +74,11 @@ public final class TermCauses {
 
     public static boolean explainsEnd(RuleId rule) {
         return ENDS.contains(rule);
+    }
+
+    /// Whether this is the code of a rule by which a member declines to take a free leader lock.
+    public static boolean declinesLock(String code) {
+        return DECLINES.stream().anyMatch(rule -> rule.code().equals(code));
     }
 
     /// Whether the leader stepped down on request, or because its agent was shut down.
