@@ -1,9 +1,9 @@
 package io.tamada.cli;
 
-import io.tamada.agent.run.DepartureFiles;
 import io.tamada.agent.Wiring;
 import io.tamada.agent.log.AgentLog;
 import io.tamada.agent.node.ConfiguredNode;
+import io.tamada.agent.run.DepartureFiles;
 import io.tamada.agent.run.UncaughtFailure;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.SettingsReader;

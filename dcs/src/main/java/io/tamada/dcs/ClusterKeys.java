@@ -1,8 +1,8 @@
 package io.tamada.dcs;
 
-import io.tamada.core.slot.SlotName;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeId;
+import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.codec.MemberCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;

@@ -1,8 +1,8 @@
 package io.tamada.agent.etcd;
 
-import java.lang.foreign.Arena;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,5 @@
 package io.tamada.agent.node;
 
-import java.util.function.Function;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.EtcdCluster;
@@ -10,6 +9,7 @@ import io.tamada.core.port.EtcdCluster.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Whether etcd can do without this node's member (rule D3). Looked at before PostgreSQL is

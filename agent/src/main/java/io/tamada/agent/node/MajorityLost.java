@@ -1,6 +1,5 @@
 package io.tamada.agent.node;
 
-import java.util.function.Function;
 import io.tamada.agent.run.OperatorRequest;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
@@ -13,6 +12,7 @@ import io.tamada.core.port.NodeFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Makes this node's etcd member the only one of its cluster, by an operator's word (rule D3: below

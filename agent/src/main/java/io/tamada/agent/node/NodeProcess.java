@@ -1,11 +1,11 @@
 package io.tamada.agent.node;
 
-import io.tamada.agent.run.OperatorRequest;
 import io.tamada.agent.Wiring;
 import io.tamada.agent.etcd.ClusterSecret;
 import io.tamada.agent.etcd.ClusterSecret.Signatures;
 import io.tamada.agent.etcd.NodeCertificates;
 import io.tamada.agent.log.AgentLog;
+import io.tamada.agent.run.OperatorRequest;
 import io.tamada.agent.run.Signals;
 import io.tamada.agent.run.Systemd;
 import io.tamada.agent.run.UncaughtFailure;

@@ -1,11 +1,11 @@
 package io.tamada.agent.run;
 
-import java.nio.file.Path;
-import io.tamada.core.membership.NodeId;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.membership.MembershipStatus;
+import io.tamada.core.membership.NodeId;
 import io.tamada.rest.greeting.GreetingApi;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

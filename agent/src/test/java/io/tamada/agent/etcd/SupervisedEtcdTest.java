@@ -1,25 +1,25 @@
 package io.tamada.agent.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
-import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.List;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
-import io.tamada.dcs.kv.Txn;
-import io.tamada.dcs.kv.Bytes;
+import static org.assertj.core.api.Assertions.tuple;
+
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.core.port.EtcdCluster.Reply;
 import io.tamada.core.port.EtcdCluster.Status;
 import io.tamada.core.port.LocalEtcd.Disk;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.Txn;
 import io.tamada.postgres.os.PosixKill;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;

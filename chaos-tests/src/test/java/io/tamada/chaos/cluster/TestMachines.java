@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import io.tamada.postgres.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Machines prepared by `tamada setup`. Machine N has the address 127.0.0.N and the name dbN, and
 /// all use the same ports. The test starts the agents, as systemd would.

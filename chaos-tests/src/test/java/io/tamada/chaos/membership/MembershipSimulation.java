@@ -4,9 +4,9 @@ import static io.tamada.chaos.membership.World.HOUR;
 import static io.tamada.chaos.membership.World.MINUTE;
 import static io.tamada.chaos.membership.World.SECOND;
 
-import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.MembershipRule;
 import io.tamada.core.membership.MembershipSettings;
+import io.tamada.core.membership.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,5 @@
 package io.tamada.chaos.membership;
 
-import java.util.TreeSet;
-import java.util.Set;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
@@ -11,7 +9,9 @@ import io.tamada.core.port.EtcdCluster.Status;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The one etcd cluster that there may be: its members, who of them can talk to whom, and the few

@@ -1,6 +1,5 @@
 package io.tamada.cli.node;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.StoreSettings;
@@ -28,6 +27,7 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

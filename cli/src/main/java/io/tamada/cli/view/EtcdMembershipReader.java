@@ -1,7 +1,7 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.run.SystemClock;
 import io.tamada.agent.run.SettingsMapping;
+import io.tamada.agent.run.SystemClock;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;

@@ -1,10 +1,10 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.membership.EtcdMembership;
-import java.util.List;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+import io.tamada.core.membership.EtcdMembership;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Who votes in etcd, and whether that would outlive the death of one.

@@ -2,15 +2,15 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.tamada.core.membership.EtcdMembership;
 import io.tamada.cli.Sights;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.EtcdMembership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class EtcdVotesTest {

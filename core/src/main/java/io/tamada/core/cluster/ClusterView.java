@@ -1,7 +1,7 @@
 package io.tamada.core.cluster;
 
-import io.tamada.core.slot.SlotName;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.core.member.FoldedName;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
@@ -85,8 +85,9 @@ public record ClusterView(
         if (!departures.includes(name)) {
             return false;
         }
-        String slot = SlotName.of(name);
-        return members.stream().noneMatch(member -> SlotName.of(member.name()).equals(slot));
+        String slot = FoldedName.of(name);
+        return members.stream()
+                .noneMatch(member -> FoldedName.of(member.name().value()).equals(slot));
     }
 
     /// How far the leader is known to be.

@@ -1,6 +1,6 @@
 package io.tamada.core.cluster;
 
-import io.tamada.core.slot.SlotName;
+import io.tamada.core.member.FoldedName;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,6 +22,6 @@ public record Departures(SortedSet<String> slots, SortedSet<String> removed) {
 
     /// @param name of a member, or of its slot.
     public boolean includes(String name) {
-        return !slots.isEmpty() && slots.contains(SlotName.of(name));
+        return !slots.isEmpty() && slots.contains(FoldedName.of(name));
     }
 }

@@ -1,8 +1,10 @@
 package io.tamada.core.membership;
 
 import io.tamada.core.member.MemberName;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The members of etcd and the nodes that run them, as a command sees them at one moment.
@@ -14,7 +16,7 @@ public record EtcdMembership(
 
     public EtcdMembership {
         members = List.copyOf(members);
-        answering = Set.copyOf(answering);
+        answering = Collections.unmodifiableSet(new TreeSet<>(answering));
         nodes = List.copyOf(nodes);
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.core.quorum;
 
-import java.util.function.Predicate;
 import io.tamada.core.cluster.ClusterConfig.Synchronous;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Which standbys a leader should wait for (Patroni's selection, with a memory: who is waited for

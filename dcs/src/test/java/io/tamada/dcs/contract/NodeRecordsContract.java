@@ -2,17 +2,17 @@ package io.tamada.dcs.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.port.ControlStore;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
-import io.tamada.dcs.EtcdDepartures;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.EtcdCluster.Reply;
 import io.tamada.core.port.NodeRecords;
 import io.tamada.core.port.TimeSource;
+import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.kv.Bytes;
