@@ -2,7 +2,6 @@ package io.tamada.agent.etcd;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -63,11 +62,9 @@ final class LearnerPromotion {
 
     /// The file is mapped because its 64 MB do not fit into the agent's heap.
     private void read() throws IOException {
-        try (Arena arena = Arena.ofConfined();
-                FileChannel channel = FileChannel.open(file)) {
+        try (FileChannel channel = FileChannel.open(file)) {
             read(
-                    channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena)
-                            .asByteBuffer()
+                    channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size())
                             .order(ByteOrder.LITTLE_ENDIAN));
         }
     }
