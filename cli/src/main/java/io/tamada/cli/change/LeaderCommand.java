@@ -1,16 +1,16 @@
 package io.tamada.cli.change;
 
-import io.tamada.rest.control.RequestOptions;
-import java.time.Duration;
-import picocli.CommandLine.Mixin;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.haproxy.ProxySurvey;
+import io.tamada.cli.node.VoteSettling;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
+import io.tamada.rest.control.RequestOptions;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -259,6 +260,9 @@ public abstract class LeaderCommand extends ControlCommand {
                                     answer.text()));
         }
         print(Moment.stamp() + " " + answer.text() + "\n");
+        if (place.view().members().size() == 2) {
+            new VoteSettling(place.settings(), line -> print(line + "\n")).afterLeaderChange();
+        }
         printTable(place);
     }
 }
