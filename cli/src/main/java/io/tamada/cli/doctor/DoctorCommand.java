@@ -84,7 +84,7 @@ public final class DoctorCommand extends StoreCommand {
             LeaderChange change = LeaderChangeReader.read(settings, scope, view);
             cluster(settings, scope, view, change, diagnosis);
             if (view.config() != null && view.config().pooling().enabled()) {
-                poolers(MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
+                PoolerChecks.check(MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
             }
             view.members().forEach(member -> served(node, member));
             Member leader = view.leaderMember();
@@ -171,18 +171,6 @@ public final class DoctorCommand extends StoreCommand {
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
         said.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), said);
-    }
-
-    private static void poolers(List<MemberPooler> poolers, Diagnosis diagnosis) {
-        for (MemberPooler pooler : poolers) {
-            if (pooler.trouble().isEmpty()) {
-                diagnosis.ok(pooler.name(), "takes clients");
-            } else {
-                diagnosis.fail(
-                        pooler.name(), pooler.trouble(), "its log is in DATA_DIR.tamada/pooler");
-            }
-        }
-        MemberPooler.warnings(poolers).forEach(warning -> diagnosis.warn("pooling", warning, ""));
     }
 
     /// Without etcd the members that this node knows can be asked all the same.

@@ -1,0 +1,37 @@
+package io.tamada.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.agent.pooler.PoolStatus;
+import io.tamada.cli.common.MemberPooler;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.rest.PoolerApi;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PoolerChecksTest {
+
+    private final Diagnosis diagnosis = new Diagnosis();
+
+    private static MemberPooler pooler(String member, String version, String trouble) {
+        return new MemberPooler(
+                Member.at(new MemberName(member), ""),
+                PoolerApi.Access.READ_WRITE,
+                new PoolStatus(PoolStatus.State.SERVING, 6432, "a", trouble, version, List.of("raise max_connections"), Map.of()));
+    }
+
+    @Test
+    void aFailingPoolerFailsAndASharedWarningAppearsOnce() {
+        PoolerChecks.check(List.of(pooler("a", "1.24", ""), pooler("b", "1.24", "no space")), diagnosis);
+        assertThat(diagnosis.text()).contains("OK    a read-write pooler", "FAIL  b read-write pooler: no space");
+        assertThat(diagnosis.count(Diagnosis.Grade.WARN)).isOne();
+    }
+
+    @Test
+    void releasesThatCannotWorkTogetherAreAWarning() {
+        PoolerChecks.check(List.of(pooler("a", "1.18", ""), pooler("b", "1.24", "")), diagnosis);
+        assertThat(diagnosis.text()).containsPattern("WARN .*install the same release");
+    }
+}
