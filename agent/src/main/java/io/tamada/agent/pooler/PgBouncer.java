@@ -162,10 +162,14 @@ final class PgBouncer implements CompanionProgram, PoolerProcess {
     @Override
     public synchronized void resume() throws IOException {
         if (expiry != null && companion.isRunning()) {
-            console.tell("RESUME");
-            if (System.nanoTime() - expiryNanos >= 0) {
+            if (System.nanoTime() - expiryNanos < 0) {
+                // A new client then waits for a real login. Otherwise it would get the cached error
+                // of a client whose password has changed. The pause has closed the connections.
+                console.tell("RECONNECT");
+            } else {
                 applied.clear();
             }
+            console.tell("RESUME");
         }
         expireBy(null);
     }

@@ -232,19 +232,12 @@ class PoolerOperationsTest {
         try (Connection changed = connect(port, "app", "d6");
                 Connection unchanged = connect(port, "other", "d6")) {
             onLeader("ALTER ROLE app PASSWORD '" + PooledClients.PASSWORD + "'");
-            onLeader("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'd6'");
-            awaitMatch(
-                    "the end of the server connections",
-                    () ->
-                            Sql.peek(
-                                    leader.postgresPort(),
-                                    "SELECT count(*) FROM pg_stat_activity WHERE datname = 'd6'"),
-                    "^0$");
+            assertThat(Rest.command(leader.restPort(), "POST", "/restart", "{}").body()).contains("restarted successfully");
             assertThat(answer(changed, "SELECT 1"))
                     .containsPattern("password authentication failed|query_wait_timeout");
             assertThat(answer(unchanged, "SELECT 1")).isEqualTo("1");
         }
-        awaitAnswer(port, "app", "d6", "SELECT 1", "1");
+        assertThat(ask(port, "app", "d6", "SELECT 1")).isEqualTo("1");
     }
 
     private void aRevokedPrivilegeApplies() throws SQLException {
