@@ -232,7 +232,8 @@ class PoolerOperationsTest {
         try (Connection changed = connect(port, "app", "d6");
                 Connection unchanged = connect(port, "other", "d6")) {
             onLeader("ALTER ROLE app PASSWORD '" + PooledClients.PASSWORD + "'");
-            assertThat(Rest.command(leader.restPort(), "POST", "/restart", "{}").body()).contains("restarted successfully");
+            assertThat(Rest.command(leader.restPort(), "POST", "/restart", "{}").body())
+                    .contains("restarted successfully");
             assertThat(answer(changed, "SELECT 1"))
                     .containsPattern("password authentication failed|query_wait_timeout");
             assertThat(answer(unchanged, "SELECT 1")).isEqualTo("1");

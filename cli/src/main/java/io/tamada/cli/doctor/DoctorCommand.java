@@ -84,7 +84,8 @@ public final class DoctorCommand extends StoreCommand {
             LeaderChange change = LeaderChangeReader.read(settings, scope, view);
             cluster(settings, scope, view, change, diagnosis);
             if (view.config() != null && view.config().pooling().enabled()) {
-                PoolerChecks.check(MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
+                PoolerChecks.check(
+                        MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
             }
             view.members().forEach(member -> served(node, member));
             Member leader = view.leaderMember();

@@ -19,13 +19,22 @@ class PoolerChecksTest {
         return new MemberPooler(
                 Member.at(new MemberName(member), ""),
                 PoolerApi.Access.READ_WRITE,
-                new PoolStatus(PoolStatus.State.SERVING, 6432, "a", trouble, version, List.of("raise max_connections"), Map.of()));
+                new PoolStatus(
+                        PoolStatus.State.SERVING,
+                        6432,
+                        "a",
+                        trouble,
+                        version,
+                        List.of("raise max_connections"),
+                        Map.of()));
     }
 
     @Test
     void aFailingPoolerFailsAndASharedWarningAppearsOnce() {
-        PoolerChecks.check(List.of(pooler("a", "1.24", ""), pooler("b", "1.24", "no space")), diagnosis);
-        assertThat(diagnosis.text()).contains("OK    a read-write pooler", "FAIL  b read-write pooler: no space");
+        PoolerChecks.check(
+                List.of(pooler("a", "1.24", ""), pooler("b", "1.24", "no space")), diagnosis);
+        assertThat(diagnosis.text())
+                .contains("OK    a read-write pooler", "FAIL  b read-write pooler: no space");
         assertThat(diagnosis.count(Diagnosis.Grade.WARN)).isOne();
     }
 

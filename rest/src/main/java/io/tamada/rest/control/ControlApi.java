@@ -213,7 +213,8 @@ public final class ControlApi {
     private Reply poolerStep(ObjectNode body) {
         ObjectNode done = ports.poolers().step(body);
         return done == null
-                ? Reply.sentence(400, "step: expected check, pause, resume, await or story")
+                ? Reply.sentence(
+                        400, "step: expected requirements, check, pause, resume, await or story")
                 : Reply.json(200, done.toString());
     }
 
