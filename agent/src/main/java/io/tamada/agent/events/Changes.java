@@ -16,6 +16,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.time.Monotonic;
+import io.tamada.dcs.codec.ExportFilter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -332,18 +333,10 @@ final class Changes {
                                 : event.withActor(change.by())
                                         .withReason(
                                                 change.settings().stream()
-                                                        .map(Changes::words)
+                                                        .map(ExportFilter::change)
                                                         .collect(Collectors.joining("; "))));
             }
             told = told.withConfig(now);
         }
-    }
-
-    private static String words(ConfigChange.Setting setting) {
-        return "%s from %s to %s"
-                .formatted(
-                        setting.path(),
-                        Objects.requireNonNullElse(setting.from(), "unset"),
-                        Objects.requireNonNullElse(setting.to(), "unset"));
     }
 }

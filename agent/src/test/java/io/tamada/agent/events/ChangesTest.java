@@ -60,7 +60,9 @@ class ChangesTest implements Changes.Causes {
 
     @Override
     public @Nullable ConfigChange lastConfigChange() {
-        return null;
+        return new ConfigChange("", "alice", "edit-config", List.of(
+                new ConfigChange.Setting("standby_cluster.restore_command", null, "\"fetch -k hush\""),
+                new ConfigChange.Setting("ttl", "30", "20")));
     }
 
     private static Member standby(String name) {
@@ -122,6 +124,17 @@ class ChangesTest implements Changes.Causes {
     void twoMembers() {
         leads("a", 1, standby("b"));
         assertThat(newsAt(0)).containsExactly("leader_changed a", "replica_added b");
+    }
+
+    @Test
+    void aChangeOfTheConfigurationIsRecordedWithoutTheValuesOfCommands() {
+        view = view.withConfig(ClusterConfig.DEFAULTS.withJson("{\"ttl\":30}"));
+        newsAt(1);
+        view = view.withConfig(ClusterConfig.DEFAULTS.withJson("{\"ttl\":20}"));
+        assertThat(newsAt(2)).containsExactly("config_changed ");
+        assertThat(log.json())
+                .contains("standby_cluster.restore_command was set; ttl from 30 to 20")
+                .doesNotContain("hush");
     }
 
     @Test
