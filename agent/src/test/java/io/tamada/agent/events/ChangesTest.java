@@ -60,9 +60,14 @@ class ChangesTest implements Changes.Causes {
 
     @Override
     public @Nullable ConfigChange lastConfigChange() {
-        return new ConfigChange("", "alice", "edit-config", List.of(
-                new ConfigChange.Setting("standby_cluster.restore_command", null, "\"fetch -k hush\""),
-                new ConfigChange.Setting("ttl", "30", "20")));
+        return new ConfigChange(
+                "",
+                "alice",
+                "edit-config",
+                List.of(
+                        new ConfigChange.Setting(
+                                "standby_cluster.restore_command", null, "\"fetch -k hush\""),
+                        new ConfigChange.Setting("ttl", "30", "20")));
     }
 
     private static Member standby(String name) {
