@@ -98,6 +98,7 @@ public final class DoctorCommand extends StoreCommand {
                     && (change == null || change.phase() == LeaderChange.Phase.RECONNECTION)) {
                 node.privileges(agent, server);
             }
+            ProxyChecks.coverage(diagnosis, settings, view);
             proxy(diagnosis, server);
         } else {
             alone(store, scope, diagnosis);
