@@ -119,6 +119,28 @@ class SlowShutdownTest {
         primary.start();
     }
 
+    @Test
+    @Thorough
+    void aDemotionIsNotDelayedByAConsumerOrByTheArchive() throws Exception {
+        streamWithoutConfirming("stalled_site", false);
+        String segment = hangTheArchive();
+
+        assertThat(
+                        cluster.tamada(
+                                "demote-cluster",
+                                "--host",
+                                "127.0.0.1",
+                                "--port",
+                                Integer.toString(Ports.free()),
+                                "--force"))
+                .contains("successfully demoted");
+
+        assertThat(primary.agent().output())
+                .containsPattern("Terminating WAL sender \\d+ .*stalled_site");
+        releaseTheArchiveAndAwait(segment);
+        cluster.tamada("promote-cluster", "--force");
+    }
+
     private void streamWithoutConfirming(String name, boolean logical) throws SQLException {
         Properties login = new Properties();
         login.setProperty("user", logical ? "postgres" : "replicator");
