@@ -13,6 +13,7 @@ public enum Cause {
     NODE_STOOD_STILL("the whole node stood still"),
     POSTMASTER_DIED("its postmaster has died"),
     POSTMASTER_HANGS("its postmaster takes no new clients"),
+    LOGINS_FAIL("every new login to its server fails"),
     PROCESS_STOPPED("a process of its server is stopped by a signal"),
     STORAGE("it has trouble with a disk"),
     OPERATION_FAILED("an operation has failed"),

@@ -29,6 +29,8 @@ final class Symptoms {
         }
         if (postgres.shutSince() != null) {
             found.put(Cause.POSTMASTER_HANGS, "");
+        } else if (postgres.loginFailure() != null) {
+            found.put(Cause.LOGINS_FAIL, postgres.loginFailure().reason());
         }
         String disk = postgres.storage().whyNoPrimary();
         if (disk != null) {

@@ -1,5 +1,6 @@
 package io.tamada.agent.incident;
 
+import io.tamada.core.postgres.LoginFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -91,6 +92,25 @@ class IncidentsTest {
         server(new ServerProcess.Down(true), new Operation.None());
 
         assertThat(cycle()).isEqualTo(isCause ? List.of("postmaster_died") : List.of());
+    }
+
+    @Test
+    void failingLoginsAreNotedWithTheServersError() {
+        assertThat(cycle()).isEmpty();
+        LocalPostgres before = scene.postgres;
+        scene.postgres =
+                new LocalPostgres(
+                        before.directory(),
+                        before.process(),
+                        before.operation(),
+                        before.storage(),
+                        before.recoveryProgress(),
+                        before.leaderSlots(),
+                        false,
+                        null,
+                        new LoginFailure(LoginFailure.Remedy.NONE, "out of memory", scene.now()));
+        assertThat(cycle()).containsExactly("logins_fail");
+        assertThat(noted.getFirst()).endsWith(": out of memory");
     }
 
     @Test
