@@ -1,6 +1,5 @@
 package io.tamada.agent;
 
-import io.tamada.rest.control.StartCheck;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.log.AgentLog;
@@ -17,6 +16,7 @@ import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.control.ControlApi;
 import io.tamada.rest.control.PageRequests;
+import io.tamada.rest.control.StartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;

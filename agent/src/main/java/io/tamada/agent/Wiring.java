@@ -1,7 +1,5 @@
 package io.tamada.agent;
 
-import io.tamada.agent.run.DepartureCheck;
-import io.tamada.core.loop.ShutdownRecipients;
 import io.tamada.agent.events.EventKeeper;
 import io.tamada.agent.guard.Guard;
 import io.tamada.agent.log.Critical;
@@ -12,6 +10,7 @@ import io.tamada.agent.pooler.PoolerPeers;
 import io.tamada.agent.pooler.PoolerRequests;
 import io.tamada.agent.release.ReleaseOrder;
 import io.tamada.agent.release.ReleaseWatch;
+import io.tamada.agent.run.DepartureCheck;
 import io.tamada.agent.run.LateControlStore;
 import io.tamada.agent.run.LoopThread;
 import io.tamada.agent.run.NameCheck;
@@ -28,6 +27,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.HaLoop;
+import io.tamada.core.loop.ShutdownRecipients;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberProfile;

@@ -1,6 +1,5 @@
 package io.tamada.core;
 
-import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterStatus;
@@ -33,6 +32,7 @@ import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;

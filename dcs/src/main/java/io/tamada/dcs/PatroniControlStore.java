@@ -1,7 +1,7 @@
 package io.tamada.dcs;
 
-import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ConfigChange.Author;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;

@@ -1,7 +1,5 @@
 package io.tamada.postgres;
 
-import io.tamada.postgres.config.RestartCheck;
-import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
@@ -12,10 +10,12 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.StopMode;
+import io.tamada.core.switchover.WalRecipients;
 import io.tamada.postgres.config.ConfigurationCheck;
 import io.tamada.postgres.config.LiveConfiguration;
 import io.tamada.postgres.config.LiveConfiguration.Part;
 import io.tamada.postgres.config.OriginalConfiguration;
+import io.tamada.postgres.config.RestartCheck;
 import io.tamada.postgres.copy.BaseBackup;
 import io.tamada.postgres.copy.BaseBackup.Existing;
 import io.tamada.postgres.copy.Rewind;

@@ -1,8 +1,8 @@
 package io.tamada.rest;
 
-import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;
 import java.time.Duration;

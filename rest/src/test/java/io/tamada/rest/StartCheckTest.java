@@ -1,10 +1,9 @@
 package io.tamada.rest;
 
-import java.util.Objects;
-import io.tamada.core.cluster.FailoverRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;

@@ -1,7 +1,5 @@
 package io.tamada.rest;
 
-import java.util.concurrent.Callable;
-import io.tamada.rest.control.StartCheck;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -50,6 +48,7 @@ import io.tamada.rest.control.ConfigCheck;
 import io.tamada.rest.control.ControlApi;
 import io.tamada.rest.control.PageRequests;
 import io.tamada.rest.control.RestartSchedule;
+import io.tamada.rest.control.StartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.WebQuestions;
@@ -59,6 +58,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// A member `node-a` of a cluster of two with everything that the API reads, and a clock that

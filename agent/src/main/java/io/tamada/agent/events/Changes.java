@@ -1,8 +1,5 @@
 package io.tamada.agent.events;
 
-import io.tamada.core.failover.LeaderChangeDetector;
-import io.tamada.core.failover.LeaderChange;
-import io.tamada.core.decision.TermCauses;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
@@ -11,6 +8,9 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.decision.RuleId;
+import io.tamada.core.decision.TermCauses;
+import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;

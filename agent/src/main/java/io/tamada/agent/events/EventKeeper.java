@@ -1,8 +1,5 @@
 package io.tamada.agent.events;
 
-import java.util.function.LongFunction;
-import io.tamada.core.lease.LeaseState;
-import io.tamada.core.decision.TermCauses;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.Waker;
 import io.tamada.agent.settings.AgentSettings;
@@ -11,6 +8,8 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.TermCauses;
+import io.tamada.core.lease.LeaseState;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.tamada.agent.events;
 
-import io.tamada.core.decision.TermCauses;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
+import io.tamada.core.decision.TermCauses;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ClientGate;

@@ -1,6 +1,5 @@
 package io.tamada.agent.monitoring;
 
-import java.util.concurrent.Executor;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.rest.peer.WebQuestions;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 
 /// Polls the REST API of every member, because etcd takes a whole ttl to notice a dead one.
 final class LiveMembers {

@@ -1,11 +1,10 @@
 package io.tamada.agent.monitoring;
 
-import java.util.concurrent.Executor;
-import io.tamada.core.port.TimeSource;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.pooler.PoolStatus;
 import io.tamada.core.member.Member;
+import io.tamada.core.port.TimeSource;
 import io.tamada.rest.PoolerApi;
 import io.tamada.rest.peer.WebQuestions;
 import java.util.EnumMap;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 
 /// The poolers of all members, for the dashboard.
 final class LivePoolers {

@@ -1,27 +1,27 @@
 package io.tamada.agent.monitoring;
 
-import io.tamada.agent.pooler.PoolStatus;
-import io.tamada.rest.PoolerApi;
-import java.util.function.Function;
-import io.micrometer.core.instrument.Tags;
-import java.util.function.Supplier;
-import io.tamada.agent.settings.Webhook;
-import io.tamada.agent.events.DroppedEvents;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tamada.agent.events.DroppedEvents;
 import io.tamada.agent.events.EventKeeper;
+import io.tamada.agent.pooler.PoolStatus;
 import io.tamada.agent.settings.AgentSettings;
+import io.tamada.agent.settings.Webhook;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.Operation;
+import io.tamada.rest.PoolerApi;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.tamada.agent.monitoring;
 
-import java.util.function.Function;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /// The metrics of this node's poolers; none while pooling is off.
 final class PoolerMeters {

@@ -2,12 +2,11 @@ package io.tamada.agent.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.Departures;
-import java.util.TreeSet;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
@@ -35,6 +34,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,5 @@
 package io.tamada.agent.incident;
 
-import io.tamada.core.postgres.LoginFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -9,6 +8,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;

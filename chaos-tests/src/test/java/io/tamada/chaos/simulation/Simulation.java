@@ -1,11 +1,11 @@
 package io.tamada.chaos.simulation;
 
-import java.util.function.Consumer;
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import io.tamada.rest.control.StartCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.companion.LaterSignal;
 import io.tamada.agent.events.ClusterEvent;
@@ -23,6 +22,7 @@ import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.rest.control.StartCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import picocli.CommandLine.Mixin;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.StoreOptions;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Restarts the servers of members, now or later.

@@ -1,9 +1,7 @@
 package io.tamada.cli.doctor;
 
-import io.tamada.cli.view.LeaderChangeReader;
-import io.tamada.core.failover.LeaderChange;
-import io.tamada.agent.node.NodeVolume;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.agent.node.NodeVolume;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.SettingsResult;
 import io.tamada.agent.settings.StoreSettings;
@@ -14,9 +12,11 @@ import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.view.EtcdVotes;
+import io.tamada.cli.view.LeaderChangeReader;
 import io.tamada.cli.view.LeaderHistory;
 import io.tamada.cli.view.MembersAlone;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.haproxy.HaproxyRuntime;

@@ -1,9 +1,9 @@
 package io.tamada.cli.doctor;
 
-import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.cluster.ClusterView;
-import java.util.List;
 import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.failover.LeaderChangeDetector;
+import java.util.List;
 
 /// Reports a failover or switchover in progress, in place of the findings that it causes.
 final class LeaderChangeCheck {

@@ -1,6 +1,5 @@
 package io.tamada.cli.doctor;
 
-import io.tamada.core.failover.LeaderChange;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SettingsAsWritten;
 import io.tamada.agent.settings.UnknownKeys;
@@ -10,6 +9,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.SyncState;
+import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import java.time.DateTimeException;

@@ -1,9 +1,9 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.decision.TermCauses;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.TermCauses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

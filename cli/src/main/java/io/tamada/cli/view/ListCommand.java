@@ -1,20 +1,20 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.failover.LeaderChange;
-import io.tamada.core.slot.SlotName;
-import java.time.Instant;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.util.Map;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.FormatOption;
 import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.common.Watch;
+import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.slot.SlotName;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

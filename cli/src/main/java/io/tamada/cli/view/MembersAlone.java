@@ -1,6 +1,5 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.decision.TermCauses;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.AgentSettings;
@@ -10,6 +9,7 @@ import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.files.ClusterRecordFile;

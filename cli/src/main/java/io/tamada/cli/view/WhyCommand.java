@@ -1,9 +1,5 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.failover.LeaderChange;
-import io.tamada.core.membership.MembershipRule;
-import io.tamada.core.decision.RuleId;
-import picocli.CommandLine.Option;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.journal.Journal;
 import io.tamada.agent.settings.StoreSettings;
@@ -12,13 +8,17 @@ import io.tamada.cli.common.PatroniMember;
 import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.RuleId;
+import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
+import io.tamada.core.membership.MembershipRule;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Why a member leads, why the leader changed last, why nobody can be promoted.

@@ -1,6 +1,5 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.decision.TermCauses;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.common.Moment;
 import io.tamada.cli.common.PatroniMember;
@@ -8,6 +7,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.RuleId;
+import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.List;

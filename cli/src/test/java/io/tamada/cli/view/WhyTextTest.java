@@ -1,6 +1,5 @@
 package io.tamada.cli.view;
 
-import io.tamada.core.decision.TermCauses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +8,7 @@ import io.tamada.cli.Sights;
 import io.tamada.cli.common.PatroniMember;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;

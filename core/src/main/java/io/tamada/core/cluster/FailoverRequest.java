@@ -1,7 +1,7 @@
 package io.tamada.core.cluster;
 
-import io.tamada.core.wal.Timeline;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.wal.Timeline;
 import org.jspecify.annotations.Nullable;
 
 /// The `failover` key: somebody asks for a failover, or for a switchover when `leader` is named.

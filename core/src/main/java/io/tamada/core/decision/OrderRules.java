@@ -1,8 +1,8 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
 import io.tamada.core.order.Order;

@@ -1,6 +1,5 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.lease.LeaderLease;
@@ -16,6 +15,7 @@ import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
+import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.TimelineHistory;
 import java.time.Duration;

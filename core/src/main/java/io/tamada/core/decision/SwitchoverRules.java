@@ -1,10 +1,9 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.switchover.SlotReadiness;
-import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.failover.LeaderRace;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
@@ -15,6 +14,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.quorum.SyncCandidates;
+import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.switchover.SwitchoverCheck;
 import java.time.Duration;
 import java.util.ArrayList;

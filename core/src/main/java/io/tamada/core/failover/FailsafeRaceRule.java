@@ -1,10 +1,10 @@
 package io.tamada.core.failover;
 
-import io.tamada.core.wal.Timeline;
-import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.wal.Timeline;
 import org.jspecify.annotations.Nullable;
 
 /// A member may not race because of failsafe mode (Patroni's rule): a leader that has lost the

@@ -1,9 +1,9 @@
 package io.tamada.core.member;
 
-import java.util.List;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A member as it has published itself in the store.

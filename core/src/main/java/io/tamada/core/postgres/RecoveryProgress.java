@@ -1,8 +1,8 @@
 package io.tamada.core.postgres;
 
-import java.time.Duration;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// How an instance on its way (back) into the cluster gets on.

@@ -1,12 +1,12 @@
 package io.tamada.core.switchover;
 
-import io.tamada.core.member.Member;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.failover.SyncRace;
+import io.tamada.core.member.Member;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import java.util.List;

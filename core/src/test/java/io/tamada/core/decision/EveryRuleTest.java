@@ -1,6 +1,5 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.postgres.LoginFailure;
 import static io.tamada.core.Facts.A;
 import static io.tamada.core.Facts.AT_B;
 import static io.tamada.core.Facts.B;
@@ -51,6 +50,7 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LeaderSlots;
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.RecoveryProgress;

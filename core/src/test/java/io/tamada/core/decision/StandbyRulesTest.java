@@ -1,6 +1,5 @@
 package io.tamada.core.decision;
 
-import java.time.Duration;
 import static io.tamada.core.Facts.A;
 import static io.tamada.core.Facts.AT_B;
 import static io.tamada.core.Facts.AT_C;
@@ -49,6 +48,7 @@ import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.TimelineHistory;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

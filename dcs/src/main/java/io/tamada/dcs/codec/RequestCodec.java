@@ -1,12 +1,12 @@
 package io.tamada.dcs.codec;
 
-import io.tamada.core.wal.Timeline;
-import java.time.Duration;
-import io.tamada.core.cluster.StopOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.cluster.StopOptions;
+import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.kv.Bytes;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Map;

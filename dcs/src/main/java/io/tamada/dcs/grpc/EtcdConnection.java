@@ -1,11 +1,10 @@
 package io.tamada.dcs.grpc;
 
-import org.jspecify.annotations.Nullable;
-import io.tamada.core.lease.LeaseState;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tamada.core.lease.LeaseState;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.dcs.EtcdMaintenance;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The connection to etcd: one event loop thread, a channel for each endpoint as it is needed,
 /// and the watches. Opening it connects nowhere, but may look for names. Closing it ends all of

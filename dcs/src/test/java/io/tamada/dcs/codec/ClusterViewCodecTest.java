@@ -1,11 +1,11 @@
 package io.tamada.dcs.codec;
 
-import io.tamada.core.cluster.StopOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;

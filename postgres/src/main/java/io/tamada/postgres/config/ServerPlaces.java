@@ -1,7 +1,5 @@
 package io.tamada.postgres.config;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.program.CleanEnvironment;
 import java.io.IOException;
@@ -11,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,12 +1,12 @@
 package io.tamada.postgres.config;
 
-import java.nio.file.Files;
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
 import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.program.CleanEnvironment;
 import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.tamada.postgres.operation;
 
-import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.files.ConfiguredSettings;
+import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.program.CleanEnvironment;
 import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;

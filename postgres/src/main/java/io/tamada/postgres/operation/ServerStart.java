@@ -1,6 +1,5 @@
 package io.tamada.postgres.operation;
 
-import io.tamada.postgres.server.ApplyDelay;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.DataDirectory.Backup;
 import io.tamada.core.postgres.Operation;
@@ -20,6 +19,7 @@ import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.program.Tool;
+import io.tamada.postgres.server.ApplyDelay;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.OrphanedProcesses;
 import io.tamada.postgres.server.Postmaster;

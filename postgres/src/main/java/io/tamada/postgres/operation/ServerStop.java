@@ -1,8 +1,7 @@
 package io.tamada.postgres.operation;
 
-import io.tamada.core.switchover.WalRecipients;
-import java.util.function.Supplier;
 import io.tamada.core.postgres.StopMode;
+import io.tamada.core.switchover.WalRecipients;
 import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.program.CommandLine;
 import io.tamada.postgres.program.ScriptRun;
@@ -11,6 +10,7 @@ import io.tamada.postgres.server.Postmaster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

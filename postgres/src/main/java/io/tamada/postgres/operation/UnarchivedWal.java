@@ -1,10 +1,10 @@
 package io.tamada.postgres.operation;
 
-import io.tamada.core.postgres.Upstream;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;

@@ -1,6 +1,5 @@
 package io.tamada.postgres.server;
 
-import java.net.SocketTimeoutException;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
@@ -11,6 +10,7 @@ import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.postgres.settings.PostgresSettings.Role;
 import java.io.EOFException;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

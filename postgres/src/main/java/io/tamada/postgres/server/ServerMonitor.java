@@ -1,9 +1,9 @@
 package io.tamada.postgres.server;
 
-import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;

@@ -1,9 +1,9 @@
 package io.tamada.postgres.server;
 
-import io.tamada.core.postgres.ServerStatus.ReplayWait;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.Replay;
+import io.tamada.core.postgres.ServerStatus.ReplayWait;
 import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.postgres.Upstream;

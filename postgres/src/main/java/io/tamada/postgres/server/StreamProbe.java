@@ -1,11 +1,11 @@
 package io.tamada.postgres.server;
 
-import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.RecoveryProgress.Trouble;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.server.Sessions.Kind;
 import io.tamada.postgres.settings.PostgresSettings.Role;
 import java.net.SocketTimeoutException;

@@ -1,7 +1,5 @@
 package io.tamada.postgres.slot;
 
-import java.util.List;
-import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.port.PostgresControl.Begun;
 import io.tamada.core.postgres.LeaderSlots;
@@ -10,6 +8,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.wal.Lsn;
 import io.tamada.postgres.config.LiveConfiguration.Part;
 import io.tamada.postgres.config.RewindPrivileges;
@@ -30,6 +29,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.tamada.postgres.config;
 
-import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
@@ -11,6 +10,7 @@ import io.tamada.postgres.config.ConfigurationFiles.Recovery;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;

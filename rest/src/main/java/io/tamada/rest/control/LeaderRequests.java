@@ -1,20 +1,20 @@
 package io.tamada.rest.control;
 
-import io.tamada.core.failover.FailsafeRaceRule;
-import io.tamada.core.switchover.SlotReadiness;
-import io.tamada.core.loop.SnapshotBoard;
-import io.tamada.core.loop.Snapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.failover.FailsafeRaceRule;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.PeerProbe;
+import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.tamada.rest.health;
 
-import io.tamada.core.postgres.ClientAccess;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
@@ -9,6 +8,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.postgres.ClientAccess;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.ProbeBoard.Reading;
 import io.tamada.core.postgres.ServerStatus;

@@ -1,9 +1,9 @@
 package io.tamada.rest.http;
 
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.decision.RuleId;
+import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;

@@ -1,11 +1,11 @@
 package io.tamada.rest.http;
 
-import java.util.Set;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The target of a request: a decoded path and decoded query parameters. The first of several

@@ -1,7 +1,5 @@
 package io.tamada.rest.health;
 
-import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.ClientAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.SyncState;
@@ -9,7 +7,9 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
+import io.tamada.core.postgres.ClientAccess;
 import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.ProbeBoard.Reading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
