@@ -118,6 +118,14 @@ class OverviewTest {
     }
 
     @Test
+    void theReturnOfTheFailedLeaderDoesNotReopenTheFailover() {
+        scene.elect("b");
+        scene.change("b", ClusterScene::primary);
+        scene.change("a", _ -> ClusterScene.standby("a").withState(MemberState.STARTING));
+        expect("warning", "b leads; c could take over. Unhealthy: a.", "a");
+    }
+
+    @Test
     void anUnreachableLeaderThatRenewsItsLeaseIsNoFailoverYet() {
         live.put("a", NO_ANSWER);
         leaseRemains(25);

@@ -213,6 +213,10 @@ public final class LeaderChangeDetector {
                         && before.sinceElection() != null
                         && before.sinceElection().compareTo(RECONNECT_TIMEOUT) < 0;
         Set<String> waiting = inTransition(formerLeader());
+        if (kind() == Kind.FAILOVER) {
+            // The return of the failed leader is not part of the failover.
+            waiting.remove(formerLeader());
+        }
         if (!member.role().isLeading()) {
             // A primary that refuses the agent's login also publishes the role of a replica.
             boolean promotes =
