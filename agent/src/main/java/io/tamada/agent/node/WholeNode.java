@@ -9,8 +9,6 @@ import io.tamada.agent.run.SystemClock;
 import io.tamada.agent.run.Waker;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.SyncState;
@@ -32,11 +30,7 @@ import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.EtcdUpkeep;
 import io.tamada.dcs.PatroniControlStore;
-import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.dcs.kv.Bytes;
-import io.tamada.postgres.files.ClusterRecordFile;
-import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.rest.greeting.GreetingApi;
 import io.tamada.rest.greeting.GreetingKey;
 import io.tamada.rest.peer.HttpGreeters;
@@ -118,7 +112,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
                                         settings.places().volume().resolve("etcd"),
                                         id,
                                         settings.application(),
-                                        ttl(parts.agent()),
+                                        LastKnownConfig.of(parts.agent()).ttl(),
                                         parts.agent().tamada().node() == null),
                                 parts.certificates(),
                                 connection.cluster())
@@ -190,24 +184,6 @@ final class WholeNode implements NodeServices, AutoCloseable {
                                         this::snapshot)
                                 .start();
         thread = Thread.ofPlatform().name("membership").daemon().unstarted(this::run);
-    }
-
-    /// The cluster's, as this node has last seen it; before that, the one to begin a cluster with.
-    private static Duration ttl(AgentSettings agent) {
-        ClusterRecord record =
-                ClusterRecordFile.stored(
-                        PostgresSettings.beside(agent.postgresql().dataDirectory()),
-                        agent.scope(),
-                        agent.name());
-        String json = record == null ? null : record.configJson();
-        ClusterConfig known =
-                json == null ? null : ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {});
-        if (known != null) {
-            return known.ttl();
-        }
-        return agent.bootstrap().dynamic().get("ttl") instanceof Number seconds
-                ? Duration.ofSeconds(seconds.longValue())
-                : ClusterConfig.DEFAULTS.ttl();
     }
 
     /// Null until the agent has looked for the first time.
