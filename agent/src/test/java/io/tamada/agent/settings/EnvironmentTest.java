@@ -137,7 +137,7 @@ class EnvironmentTest {
                                         .containsExactly(
                                                 "environment variable PATRONI_LOG_FILE_NUM:"
                                                         + " log.file_num: found 'many', expected"
-                                                        + " an integer from 0 to 1000",
+                                                        + " an integer of at least 0",
                                                 "environment variable PATRONI_RESTAPI_LISTEN:"
                                                         + " restapi.listen: found 'x', expected"
                                                         + " host:port with a port from 1 to"
