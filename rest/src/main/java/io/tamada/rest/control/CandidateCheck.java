@@ -74,7 +74,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                 return new Refusal("candidate does not exists");
             }
             if (listedOnly && !isListed(asked.getFirst())) {
-                return new Refusal("candidate name does not match with sync_standby");
+                return new Refusal("candidate name does not match with sync_standby", synchronousHint(asked.getFirst().name()), false);
             }
         } else if (asked.isEmpty()) {
             return new Refusal(
@@ -93,6 +93,13 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
             return new Refusal(sentence, unfit == null ? failsafe : unfit + "\n" + failsafe, true);
         }
         return unfit == null ? null : new Refusal(sentence, unfit, false);
+    }
+
+    private String synchronousHint(MemberName candidate) {
+        List<String> eligible = view.sync() == null ? List.of() : view.sync().standbys();
+        return Reply.plain(
+                "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada reload."
+                        .formatted(eligible.isEmpty() ? "none" : String.join(", ", eligible), candidate));
     }
 
     /// One line for each member; null if one of them can take over.

@@ -275,7 +275,13 @@ final class LeaderRequests {
             return "\n" + slots;
         }
         CandidateCheck.Refusal refusal = wanted.explain() ? check.refusal() : null;
-        return refusal == null ? "" : "\n" + text(refusal, wanted);
+        if (refusal != null) {
+            return "\n" + text(refusal, wanted);
+        }
+        Duration wait = wanted.options().stop().waitTime();
+        return wait.isPositive()
+                ? "\nThe request was cancelled, or its wait of %d s has expired.".formatted(wait.toSeconds())
+                : "";
     }
 
     /// Only the candidate itself knows why it has not taken the free leader lock.
