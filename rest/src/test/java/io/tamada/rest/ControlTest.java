@@ -290,7 +290,14 @@ class ControlTest {
                 "{\"leader\":\"node-a\",\"candidate\":\"node-b\"}",
                 412,
                 "candidate name does not match with sync_standby");
-        assertThat(Wire.command(port, "POST", "/switchover", "{\"leader\":\"node-a\",\"candidate\":\"node-b\"}", ControlApi.OPERATOR_HEADER + ": alice").body())
+        assertThat(
+                        Wire.command(
+                                        port,
+                                        "POST",
+                                        "/switchover",
+                                        "{\"leader\":\"node-a\",\"candidate\":\"node-b\"}",
+                                        ControlApi.OPERATOR_HEADER + ": alice")
+                                .body())
                 .contains("synchronous standby (currently: none)", "To make node-b one");
         assertReply(
                 "POST",

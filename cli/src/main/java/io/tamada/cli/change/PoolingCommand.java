@@ -113,7 +113,8 @@ public final class PoolingCommand extends ControlCommand {
         }
         show(now, poolers);
         if (wanted == Wanted.ON && !poolingOf(place.view()).enabled()) {
-            print("An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada haproxy-config --pooling`, and reload it.\n");
+            print(
+                    "An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada haproxy-config --pooling`, and reload it.\n");
         }
     }
 

@@ -74,7 +74,10 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                 return new Refusal("candidate does not exists");
             }
             if (listedOnly && !isListed(asked.getFirst())) {
-                return new Refusal("candidate name does not match with sync_standby", synchronousHint(asked.getFirst().name()), false);
+                return new Refusal(
+                        "candidate name does not match with sync_standby",
+                        synchronousHint(asked.getFirst().name()),
+                        false);
             }
         } else if (asked.isEmpty()) {
             return new Refusal(
@@ -99,7 +102,9 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         List<String> eligible = view.sync() == null ? List.of() : view.sync().standbys();
         return Reply.plain(
                 "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada reload."
-                        .formatted(eligible.isEmpty() ? "none" : String.join(", ", eligible), candidate));
+                        .formatted(
+                                eligible.isEmpty() ? "none" : String.join(", ", eligible),
+                                candidate));
     }
 
     /// One line for each member; null if one of them can take over.

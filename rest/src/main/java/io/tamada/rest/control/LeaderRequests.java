@@ -280,7 +280,8 @@ final class LeaderRequests {
         }
         Duration wait = wanted.options().stop().waitTime();
         return wait.isPositive()
-                ? "\nThe request was cancelled, or its wait of %d s has expired.".formatted(wait.toSeconds())
+                ? "\nThe request was cancelled, or its wait of %d s has expired."
+                        .formatted(wait.toSeconds())
                 : "";
     }
 
