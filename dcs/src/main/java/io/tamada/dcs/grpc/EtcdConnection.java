@@ -96,8 +96,17 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     /// The endpoints that take no connection. Whoever asks keeps a connection to each.
+    ///
+    /// A named endpoint stays in use after its member was removed from etcd. It is not reported if
+    /// the current members are known through [#follow].
     public List<String> unreachable() {
-        return endpoints.unreachable();
+        List<String> members =
+                ClientUrl.addresses(followed.get(), channels.protocol()).stream()
+                        .map(HostPort::toString)
+                        .toList();
+        return endpoints.unreachable().stream()
+                .filter(endpoint -> members.isEmpty() || members.contains(endpoint))
+                .toList();
     }
 
     /// It rises with each election within etcd; zero before the first answer.

@@ -1,0 +1,42 @@
+package io.tamada.dcs.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.core.net.HostPort;
+import io.tamada.dcs.EtcdSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+final class UnreachableEndpointsTest {
+
+    @Test
+    @Timeout(60)
+    void aNamedEndpointWhoseMemberWasRemovedIsNotReported() throws Exception {
+        try (Socket first = new Socket();
+                Socket second = new Socket()) {
+            HostPort member = refusing(first);
+            HostPort removed = refusing(second);
+            try (EtcdConnection etcd =
+                    EtcdConnection.open(EtcdSettings.plain(List.of(member, removed)))) {
+                while (etcd.unreachable().size() < 2) {
+                    Thread.sleep(20);
+                }
+
+                etcd.follow(() -> List.of("http://" + member));
+
+                assertThat(etcd.unreachable()).containsExactly(member.toString());
+            }
+        }
+    }
+
+    /// A socket that is bound but does not listen refuses connections.
+    private static HostPort refusing(Socket socket) throws IOException {
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return new HostPort(socket.getLocalAddress().getHostAddress(), socket.getLocalPort());
+    }
+}
