@@ -109,6 +109,17 @@ public final class NodeCertificates {
         this.clock = clock;
     }
 
+    /// Whether the certificate has the issuer name and the lifetime of one that a node issues to
+    /// itself. The signature is not checked, so the result is suitable only for messages.
+    public static boolean isIssuedByNode(X509Certificate certificate) {
+        Duration validity =
+                Duration.between(
+                        certificate.getNotBefore().toInstant(),
+                        certificate.getNotAfter().toInstant());
+        return certificate.getIssuerX500Principal().getName().equals("CN=tamada")
+                && validity.equals(LIFETIME.plus(CLOCKS_DIFFER));
+    }
+
     /// PEM of the authority, whom to trust.
     public Path authority() {
         return directory.resolve("authority.pem");

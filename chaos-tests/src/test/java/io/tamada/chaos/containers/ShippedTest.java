@@ -50,7 +50,8 @@ class ShippedTest {
                         PATIENCE,
                         () -> {
                             String list = list(compose, first);
-                            return list.contains("streaming") && !list.contains("Not safe yet");
+                            return list.contains("streaming")
+                                    && !list.contains("cannot tolerate a node failure");
                         },
                         () -> list(compose, first) + compose.logs());
 

@@ -35,14 +35,17 @@ public abstract class OperatorCommand implements Callable<Integer> {
         if (spec != null) {
             OperatorLog.to(spec.commandLine().getErr());
         }
+        StoreOptions store = root == null ? place() : place().or(root.options);
         try {
-            run(root == null ? place() : place().or(root.options));
+            run(store);
             return CommandLine.ExitCode.OK;
         } catch (StoreOptions.Failure failure) {
             if (spec != null) {
                 spec.commandLine()
                         .getErr()
-                        .println((failure.isBare ? "" : "Error: ") + failure.getMessage());
+                        .println(
+                                (failure.isBare ? "" : "Error: ")
+                                        + MajorityAdvice.appendedTo(failure, store));
             }
             return failure.code;
         }

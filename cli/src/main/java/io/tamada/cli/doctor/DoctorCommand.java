@@ -6,6 +6,7 @@ import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.SettingsResult;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.DistributionServers;
+import io.tamada.cli.common.MajorityAdvice;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.MemberPooler;
 import io.tamada.cli.common.StoreCommand;
@@ -85,7 +86,9 @@ public final class DoctorCommand extends StoreCommand {
             cluster(settings, scope, view, change, diagnosis);
             if (view.config() != null && view.config().pooling().enabled()) {
                 PoolerChecks.check(
-                        MemberPooler.ask(new MemberApi(settings), view.members()), diagnosis);
+                        MemberPooler.ask(new MemberApi(settings), view.members()),
+                        agent == null ? null : agent.postgresql().dataDirectory(),
+                        diagnosis);
             }
             view.members().forEach(member -> served(node, member));
             Member leader = view.leaderMember();
@@ -147,10 +150,9 @@ public final class DoctorCommand extends StoreCommand {
             diagnosis.fail(
                     "etcd",
                     String.valueOf(failure.getMessage()),
-                    "a majority of its members must run and reach each other"
-                            + (managedEtcd
-                                    ? "; if they are permanently lost, run tamada recover-etcd on one remaining node"
-                                    : ""));
+                    managedEtcd
+                            ? MajorityAdvice.HINT
+                            : "a majority of its members must run and reach each other");
             return null;
         }
     }

@@ -197,9 +197,8 @@ final class MemberChecks {
                         (name, left) ->
                                 diagnosis.warn(
                                         name,
-                                        left + "; no agent of that name is in etcd",
-                                        "start its agent, or find out why it hangs; if the member is"
-                                                + " permanently lost, run: tamada leave "
+                                        "its agent is stopped or cannot reach etcd (" + left + ")",
+                                        "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada leave "
                                                 + name));
     }
 
@@ -266,7 +265,11 @@ final class MemberChecks {
             if (required || state.equals("fired")) {
                 diagnosis.fail(about, text, "this member may not lead until that is mended");
             } else if (other.equals("ready") || other.equals("armed")) {
-                diagnosis.ok(about, text + "; the other rung stands, and one is enough");
+                diagnosis.ok(
+                        about,
+                        text
+                                + "; the %s provides fencing instead, which is sufficient"
+                                        .formatted(rung.equals("watchdog") ? "guard" : "watchdog"));
             } else {
                 diagnosis.warn(
                         about,

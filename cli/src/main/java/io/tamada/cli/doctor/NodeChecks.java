@@ -1,5 +1,6 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.agent.etcd.NodeCertificates;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.AgentSettings;
 import io.tamada.agent.settings.Etcd3Settings;
@@ -90,7 +91,7 @@ final class NodeChecks {
                     votes.text() + ": " + EtcdVotes.TWO_NODES,
                     "add a third node for automatic failover");
         } else if (votes.outliveOne()) {
-            diagnosis.ok("votes", votes.text() + ", and it outlives the death of one");
+            diagnosis.ok("votes", votes.text() + "; etcd tolerates the failure of one voter");
         } else {
             diagnosis.warn(
                     "votes",
@@ -206,9 +207,14 @@ final class NodeChecks {
 
     /// Of a chain the certificate counts that ends first. One that is made for days is renewed in
     /// its last days, by programs or by the node itself, and nobody is to be alarmed before.
-    void expiry(String about, Collection<X509Certificate> chain, Instant now, String cure) {
+    void expiry(String about, Collection<X509Certificate> chain, Instant now, String renewal) {
         X509Certificate first =
                 Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
+        boolean automatic = NodeCertificates.isIssuedByNode(first);
+        String cure =
+                automatic
+                        ? "the node's agent should have renewed it; check that the agent runs, and read its log"
+                        : renewal;
         Instant end = first.getNotAfter().toInstant();
         Duration life = Duration.between(first.getNotBefore().toInstant(), end);
         if (end.isBefore(now)) {
@@ -218,7 +224,11 @@ final class NodeChecks {
         } else if (end.isBefore(now.plus(shorter(EXPIRY_WARN, life.dividedBy(4))))) {
             diagnosis.warn(about, "expires on " + end, cure);
         } else {
-            diagnosis.ok(about, "valid until " + end);
+            diagnosis.ok(
+                    about,
+                    "valid until "
+                            + end
+                            + (automatic ? "; the agent renews it automatically" : ""));
         }
     }
 

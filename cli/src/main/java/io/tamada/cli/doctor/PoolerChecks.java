@@ -1,22 +1,36 @@
 package io.tamada.cli.doctor;
 
 import io.tamada.cli.common.MemberPooler;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the state of each member's poolers, and the limits of their configuration.
 final class PoolerChecks {
 
     private PoolerChecks() {}
 
-    static void check(List<MemberPooler> poolers, Diagnosis diagnosis) {
+    /// @param dataDirectory of the local member; null if the configuration is not an agent's.
+    static void check(
+            List<MemberPooler> poolers, @Nullable Path dataDirectory, Diagnosis diagnosis) {
         for (MemberPooler pooler : poolers) {
             if (pooler.trouble().isEmpty()) {
                 diagnosis.ok(pooler.name(), "takes clients");
             } else {
-                diagnosis.fail(
-                        pooler.name(), pooler.trouble(), "its log is in DATA_DIR.tamada/pooler");
+                diagnosis.fail(pooler.name(), pooler.trouble(), logHint(pooler, dataDirectory));
             }
         }
         MemberPooler.warnings(poolers).forEach(warning -> diagnosis.warn("pooling", warning, ""));
+    }
+
+    private static String logHint(MemberPooler pooler, @Nullable Path dataDirectory) {
+        String hint =
+                "read the pooler's log on %s; its directory is postgresql.data_dir followed by .tamada/pooler"
+                        .formatted(pooler.member().name());
+        return dataDirectory == null
+                ? hint
+                : "%s (on this node: %s)"
+                        .formatted(hint, PostgresSettings.beside(dataDirectory).resolve("pooler"));
     }
 }

@@ -19,9 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover-etcd",
         description =
-                "Go on with this node's etcd member alone, when a majority of the voters is lost for"
-                        + " good. Run it on one node that is left. Nodes that are"
-                        + " only cut off have to be stopped first: they would be a second cluster.",
+                "Restart etcd with this node as its only member, after a majority of the voters is permanently lost. Run it on one remaining node. Power off the missing nodes first: a node that is only unreachable would cause a split brain.",
         footer = {
             "",
             "Example: tamada recover-etcd",
@@ -30,10 +28,14 @@ import picocli.CommandLine.Option;
 public final class RecoverEtcdCommand implements Callable<Integer> {
 
     @Option(
+            names = "--yes",
+            description = "Do not prompt for confirmation. All safety checks still apply.")
+    private boolean yes;
+
+    @Option(
             names = "--force",
             description =
-                    "Ask nothing, and do it also when other voters run that are a majority together"
-                            + " with this one, or know more.")
+                    "Do not prompt for confirmation, and skip two safety checks: recover even if the running voters could form a majority, or if another running voter has newer etcd data. To skip only the prompt, use --yes.")
     private boolean force;
 
     @Mixin private StoreOptions options = new StoreOptions();
@@ -48,7 +50,7 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
                             + ", expected the volume of one (PGDATA's parent)");
             return 2;
         }
-        if (!force && !isSure()) {
+        if (!yes && !force && !isSure()) {
             System.err.println("Aborted!");
             return 1;
         }
@@ -73,7 +75,7 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
 
     private static boolean isSure() throws IOException {
         System.out.print(
-                "etcd will go on with this node alone. Are the other voters lost for good, or stopped?"
+                "etcd will restart with this node as its only member. Are the other voters powered off or permanently lost?"
                         + " [y/N]: ");
         System.out.flush();
         String line =

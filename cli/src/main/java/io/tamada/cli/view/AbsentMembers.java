@@ -31,13 +31,7 @@ public final class AbsentMembers {
         for (LeaderTerm term : terms) {
             String name = term.leader().value();
             if (view.member(name) == null && isLate(term, now)) {
-                LeaderTerm.Turn ended = term.ended();
-                absent.put(
-                        name,
-                        ended == null
-                                ? "it led from %s and left no reason why that ended"
-                                        .formatted(term.began().at())
-                                : "it led until " + ended.at());
+                absent.put(name, evidence(term, term.equals(terms.getLast())));
             }
         }
         TreeSet<String> slots = new TreeSet<>();
@@ -50,6 +44,19 @@ public final class AbsentMembers {
         }
         absent.keySet().removeIf(view::hasLeft);
         return absent;
+    }
+
+    /// A member may have rejoined after another one took over, so the way in which an earlier term
+    /// ended does not explain why the member is absent now.
+    private static String evidence(LeaderTerm term, boolean isNewest) {
+        if (!isNewest) {
+            return "it is a former leader";
+        }
+        LeaderTerm.Turn ended = term.ended();
+        return ended == null
+                ? "it became the leader at %s and did not record a step-down"
+                        .formatted(term.began().at())
+                : "it was the leader until " + ended.at();
     }
 
     private static boolean isLate(LeaderTerm term, Instant now) {

@@ -149,7 +149,7 @@ public final class EventsCommand extends StoreCommand {
             Member member = cluster.view().member(name);
             String trouble =
                     member == null
-                            ? "is not among the members of " + cluster.scope()
+                            ? "is not a running member of " + cluster.scope()
                             : ask(api, member, rows);
             if (trouble != null) {
                 warn(
@@ -157,8 +157,8 @@ public final class EventsCommand extends StoreCommand {
                                 + " "
                                 + trouble
                                 + (rows.addTerms(name, terms)
-                                        ? "; what etcd has of it is when it led"
-                                        : "; etcd has nothing of it either"));
+                                        ? "; only the times when it was the leader are shown, which etcd has recorded"
+                                        : "; etcd has no record of it as the leader either"));
             }
         }
     }

@@ -83,7 +83,7 @@ public final class ListCommand extends StoreCommand {
         String why = votes == null ? "" : votes.whyNoDeathYet(cluster.view());
         StringBuilder text = new StringBuilder();
         if (!why.isEmpty()) {
-            text.append(" Not safe yet, one death could stop it: ").append(why).append('\n');
+            text.append(" The cluster cannot tolerate a node failure: ").append(why).append('\n');
         }
         Map<String, String> absent = new TreeMap<>();
         Stream.concat(

@@ -3,6 +3,7 @@ package io.tamada.cli.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SettingsMapping;
 import io.tamada.agent.settings.AgentSettings;
+import io.tamada.cli.common.MajorityAdvice;
 import io.tamada.cli.common.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
@@ -74,10 +75,9 @@ public final class MembersAlone {
     }
 
     /// What stands above everything that is shown.
-    static String header(StoreOptions.Failure failure) {
-        return failure.getMessage()
-                + "\nWhat follows is from the members that answer, and may be old. While etcd is away"
-                + " nobody is elected.\n\n";
+    static String header(StoreOptions.Failure failure, StoreOptions store) {
+        return MajorityAdvice.appendedTo(failure, store)
+                + "\nWhat follows is from the members that answer, and may be old. No leader is elected while etcd is unavailable.\n\n";
     }
 
     /// As if the store were there: the one of whom it is said that it leads, by itself first.

@@ -3,6 +3,7 @@ package io.tamada.cli.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.settings.StoreSettings;
 import io.tamada.cli.common.ExitCodes;
+import io.tamada.cli.common.MajorityAdvice;
 import io.tamada.cli.common.MemberApi;
 import io.tamada.cli.common.StoreCommand;
 import io.tamada.cli.common.StoreOptions;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -44,14 +46,33 @@ public final class MembershipCommand extends StoreCommand {
         MemberApi api = new MemberApi(settings);
         TreeMap<String, JsonNode> said = new TreeMap<>();
         List<String> silent = new ArrayList<>();
-        for (Member member : members(store, settings)) {
-            JsonNode answer = api.get(member, "/cluster").json();
+        Set<String> unreachable = new TreeSet<>();
+        List<Member> members;
+        String etcdFailure = null;
+        try {
+            members =
+                    StoreOptions.read(settings, StoreOptions.scope(null, settings))
+                            .view()
+                            .members();
+        } catch (StoreOptions.Failure failure) {
+            members = MembersAlone.after(failure, store);
+            etcdFailure = MajorityAdvice.appendedTo(failure, store);
+        }
+        for (Member member : members) {
+            MemberApi.Answer reply = api.get(member, "/cluster");
+            if (reply.status() == 0) {
+                unreachable.add(member.name().value());
+            }
+            JsonNode answer = reply.json();
             JsonNode membership = answer == null ? null : answer.get("membership");
             if (membership == null) {
                 silent.add(member.name().value());
             } else {
                 said.put(member.name().value(), membership);
             }
+        }
+        if (etcdFailure != null) {
+            warn(etcdFailure);
         }
         if (said.isEmpty()) {
             throw new StoreOptions.Failure(
@@ -60,36 +81,43 @@ public final class MembershipCommand extends StoreCommand {
                             ? "the cluster has no members"
                             : "none of " + silent + " is a whole node (tamada node) that answers");
         }
+        // Without a majority no node can be removed, so tamada leave is not advised then.
+        EtcdVotes votes = etcdFailure == null ? EtcdVotes.read(settings) : null;
+        List<String> removable = votes == null ? List.of() : votes.unreachable();
+        unreachable.addAll(removable);
+        // A replacement that answers may have the name of the lost node.
+        unreachable.removeAll(said.keySet());
         if (part == null) {
-            print(nodes(said.firstEntry().getValue()));
+            print(nodes(said.firstEntry().getValue(), unreachable));
         }
         print(plans(said));
+        removable.forEach(name -> print(EtcdVotes.unreachableLine(name) + "\n"));
         for (String name : silent) {
             warn(name + " does not answer");
         }
     }
 
-    private static List<Member> members(StoreOptions store, StoreSettings settings)
-            throws StoreOptions.Failure {
-        try {
-            return StoreOptions.read(settings, StoreOptions.scope(null, settings)).view().members();
-        } catch (StoreOptions.Failure failure) {
-            return MembersAlone.after(failure, store);
+    private static String notes(JsonNode node, Set<String> unreachable) {
+        boolean leaves = node.path("leaves").asBoolean();
+        if (unreachable.contains(node.path("name").asText())) {
+            return leaves ? "unreachable, leaves" : "unreachable";
         }
+        int lost = node.path("cannot_reach").asInt();
+        if (leaves || lost == 0) {
+            return leaves ? "leaves" : "";
+        }
+        return "cannot reach " + lost + (lost == 1 ? " node" : " nodes");
     }
 
-    private static String nodes(JsonNode membership) {
+    private static String nodes(JsonNode membership, Set<String> unreachable) {
         List<List<String>> rows = new ArrayList<>();
         for (JsonNode node : membership.path("nodes")) {
-            int lost = node.path("cannot_reach").asInt();
             rows.add(
                     List.of(
                             node.path("name").asText(),
                             node.path("host").asText(),
                             node.path("etcd").asText(),
-                            node.path("leaves").asBoolean()
-                                    ? "leaves"
-                                    : lost > 0 ? "cannot reach " + lost : ""));
+                            notes(node, unreachable)));
         }
         return new TextTable(
                         " etcd cluster " + membership.path("etcd_cluster").asText("none") + " ",

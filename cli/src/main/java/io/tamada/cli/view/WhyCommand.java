@@ -62,7 +62,7 @@ public final class WhyCommand extends StoreCommand {
             tell(api, new WhyText(scope, cluster.view(), terms, answers.said, answers.silent));
         } catch (StoreOptions.Failure failure) {
             List<Member> members = MembersAlone.after(failure, store);
-            print(MembersAlone.header(failure));
+            print(MembersAlone.header(failure, store));
             answers.ask(api, members);
             tell(
                     api,
@@ -71,7 +71,8 @@ public final class WhyCommand extends StoreCommand {
                             MembersAlone.view(members, answers.said),
                             MembersAlone.terms(answers.said),
                             answers.said,
-                            answers.silent));
+                            answers.silent,
+                            /* withoutEtcd= */ true));
         }
     }
 

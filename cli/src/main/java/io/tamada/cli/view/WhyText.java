@@ -10,6 +10,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.TimelineHistory;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param said what each member answers to `/why`.
 /// @param silent why it does not, of each member that does not.
+/// @param withoutEtcd whether the members are those that the local agent has recorded.
 record WhyText(
         String scope,
         ClusterView view,
         List<LeaderTerm> terms,
         Map<String, JsonNode> said,
-        Map<String, String> silent) {
+        Map<String, String> silent,
+        boolean withoutEtcd) {
 
     /// The rules by which a standby takes the lead: a promotion follows.
     private static final Set<String> PROMOTING =
@@ -34,6 +37,15 @@ record WhyText(
 
     private static final String RULES =
             "To list the rules and their codes, run: tamada why --rules\n";
+
+    WhyText(
+            String scope,
+            ClusterView view,
+            List<LeaderTerm> terms,
+            Map<String, JsonNode> said,
+            Map<String, String> silent) {
+        this(scope, view, terms, said, silent, /* withoutEtcd= */ false);
+    }
 
     /// @param only the member that is asked about; null for the cluster.
     /// @param causes as [Causes] tells them.
@@ -65,9 +77,16 @@ record WhyText(
     }
 
     private SortedSet<String> names() {
-        SortedSet<String> names = new TreeSet<>();
+        TreeSet<String> names = new TreeSet<>();
         view.members().forEach(member -> names.add(member.name().value()));
-        terms.forEach(term -> names.add(term.leader().value()));
+        // The agent's record already includes the absent members, and omits those that have left.
+        if (!withoutEtcd) {
+            Set<String> absent = AbsentMembers.of(view, terms, Instant.now()).keySet();
+            terms.stream()
+                    .map(term -> term.leader().value())
+                    .filter(absent::contains)
+                    .forEach(names::add);
+        }
         return names;
     }
 
@@ -219,6 +238,8 @@ record WhyText(
         boolean leads = view.leader() != null && view.leader().name().value().equals(name);
         if (leads) {
             leader(text);
+        } else if (view.hasLeft(name)) {
+            text.append(name).append(" has left the cluster ").append(scope).append(".\n");
         } else {
             text.append(name).append(" does not lead ").append(scope).append(".\n");
             now(text, name);

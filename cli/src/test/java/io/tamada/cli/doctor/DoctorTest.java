@@ -17,6 +17,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.wal.Lsn;
+import io.tamada.tls.PemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -218,9 +219,9 @@ class DoctorTest {
                 NOW);
         assertThat(diagnosis.text())
                 .contains(
-                        "WARN  c: it led until 2026-02-28T13:00:00Z; no agent of that name",
-                        "WARN  d: it led from 2026-02-28T13:00:00Z and left no reason",
-                        "WARN  e_1: the leader keeps its slot; no agent");
+                        "WARN  c: its agent is stopped or cannot reach etcd (it is a former leader)",
+                        "WARN  d: its agent is stopped or cannot reach etcd (it is a former leader)",
+                        "WARN  e_1: its agent is stopped or cannot reach etcd (the leader keeps its slot)");
         assertThat(diagnosis.findings()).hasSize(3);
     }
 
@@ -276,7 +277,16 @@ class DoctorTest {
         assertThat(node.renew(List.of("10.0.0.1"))).isTrue();
         new NodeChecks(diagnosis)
                 .certificate("etcd3.cert", node.identity(), NOW.plus(Duration.ofDays(day)));
-        assertThat(diagnosis.text()).startsWith(grade);
+        assertThat(diagnosis.text())
+                .startsWith(grade)
+                .contains(
+                        grade.equals("OK")
+                                ? "the agent renews it automatically"
+                                : "should have renewed it");
+        assertThat(
+                        NodeCertificates.isIssuedByNode(
+                                PemFiles.certificates(node.authority()).iterator().next()))
+                .isFalse();
     }
 
     @ParameterizedTest
@@ -284,8 +294,8 @@ class DoctorTest {
         "1, 1, true, WARN, have three nodes",
         "2, 2, true, WARN, have three nodes",
         "3, 2, true, WARN, bring the others back",
-        "3, 3, true, OK, outlives the death of one",
-        "5, 4, true, OK, outlives the death of one",
+        "3, 3, true, OK, tolerates the failure of one voter",
+        "5, 4, true, OK, tolerates the failure of one voter",
         "1, 1, false, WARN, run three members of etcd"
     })
     void anEtcdThatOneMoreDeathWouldSilenceIsAWarning(
@@ -305,5 +315,19 @@ class DoctorTest {
     void twoNodesAreToldWhatLosingThePrimaryRequires() {
         new NodeChecks(diagnosis).votes(new EtcdVotes(1, 1, true, List.of(), true));
         assertThat(diagnosis.text()).startsWith("WARN").contains("tamada recover-etcd");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ", it became the leader at 2026-02-28T13:00:00Z and did not record a step-down",
+        "2026-02-28T14:00:00Z, it was the leader until 2026-02-28T14:00:00Z"
+    })
+    void theEndOfTheNewestTermIsReportedForAnAbsentLeader(@Nullable String until, String text) {
+        new MemberChecks("demo", diagnosis)
+                .absent(
+                        Sights.view(null, Sights.member("b", MemberRole.REPLICA)),
+                        List.of(led("d", 3, "2026-02-28T13:00:00Z", until)),
+                        NOW);
+        assertThat(diagnosis.text()).startsWith("WARN  d: ").contains(text);
     }
 }

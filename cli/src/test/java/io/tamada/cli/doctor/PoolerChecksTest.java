@@ -7,6 +7,7 @@ import io.tamada.cli.common.MemberPooler;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.rest.PoolerApi;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,15 +33,22 @@ class PoolerChecksTest {
     @Test
     void aFailingPoolerFailsAndASharedWarningAppearsOnce() {
         PoolerChecks.check(
-                List.of(pooler("a", "1.24", ""), pooler("b", "1.24", "no space")), diagnosis);
+                List.of(pooler("a", "1.24", ""), pooler("b", "1.24", "no space")),
+                Path.of("/srv/data"),
+                diagnosis);
         assertThat(diagnosis.text())
-                .contains("OK    a read-write pooler", "FAIL  b read-write pooler: no space");
+                .contains(
+                        "OK    a read-write pooler",
+                        "FAIL  b read-write pooler: no space",
+                        "log on b",
+                        "/srv/data.tamada/pooler");
         assertThat(diagnosis.count(Diagnosis.Grade.WARN)).isOne();
     }
 
     @Test
     void releasesThatCannotWorkTogetherAreAWarning() {
-        PoolerChecks.check(List.of(pooler("a", "1.18", ""), pooler("b", "1.24", "")), diagnosis);
+        PoolerChecks.check(
+                List.of(pooler("a", "1.18", ""), pooler("b", "1.24", "")), null, diagnosis);
         assertThat(diagnosis.text()).containsPattern("WARN .*install the same release");
     }
 }

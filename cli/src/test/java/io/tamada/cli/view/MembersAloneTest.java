@@ -9,12 +9,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// Commands on a node from which no etcd is to be had.
@@ -37,14 +40,26 @@ class MembersAloneTest {
             [{"seq": 1, "time": "2026-03-01T12:00:00Z", "kind": "decision", "rule": "S120",
               "sentence": "the store does not answer"}]""";
 
+    private static final String CLUSTER =
+            """
+            {"membership": {"rule": {"code": "D030", "sentence": "etcd does not answer"}, "nodes": [
+              {"name": "a", "host": "h1", "etcd": "learner", "cannot_reach": 1},
+              {"name": "b", "host": "h2", "etcd": "voter", "cannot_reach": 0}]}}""";
+
     @TempDir Path directory;
 
+    /// Bound but not listening, so that connections to it are refused.
+    private final Socket refusing = new Socket();
+
+    private String nodeSection = "";
     private final HttpServer server;
     private final StringWriter out = new StringWriter();
     private final StringWriter errors = new StringWriter();
 
     MembersAloneTest() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        answers("/cluster", CLUSTER);
         answers("/why", WHY);
         answers("/events", EVENTS);
         server.start();
@@ -62,7 +77,8 @@ class MembersAloneTest {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
+        refusing.close();
         server.stop(0);
     }
 
@@ -74,23 +90,24 @@ class MembersAloneTest {
                 """
                 scope: demo
                 name: a
-                etcd3: {hosts: "127.0.0.1:1"}
+                etcd3: {hosts: "127.0.0.1:%d"}
                 restapi: {listen: "127.0.0.1:%d", connect_address: "127.0.0.1:%d"}
                 postgresql: {data_dir: %s/data, listen: "127.0.0.1:5499",
                              connect_address: "127.0.0.1:5499",
                              authentication: {superuser: {username: postgres},
                                               replication: {username: replicator}}}
                 """
-                        .formatted(port, port, directory));
+                                .formatted(refusing.getLocalPort(), port, port, directory)
+                        + nodeSection);
         Path state = Files.createDirectories(directory.resolve("data.tamada"));
         Files.writeString(
                 state.resolve("cluster.json"),
                 """
                 {"scope": "demo", "member": "a", "timeline": 2, "revision": 7,
-                 "members": {"a": "http://127.0.0.1:%d/patroni", "b": "http://127.0.0.1:1/patroni"},
+                 "members": {"a": "http://127.0.0.1:%d/patroni", "b": "http://127.0.0.1:%d/patroni"},
                  "failsafe_mode": false, "ttl_ms": 30000}
                 """
-                        .formatted(port));
+                        .formatted(port, refusing.getLocalPort()));
         CommandLine all = CommandLines.all();
         all.setOut(new PrintWriter(out, true));
         all.setErr(new PrintWriter(errors, true));
@@ -112,7 +129,8 @@ class MembersAloneTest {
                         "S120: the store does not answer, since 2026-03-01T12:00:00.123Z",
                         "etcd does not answer it: refused",
                         "Before, old led from 2026-03-01T10:00:00Z",
-                        "b: it does not answer (");
+                        "b: it does not answer (")
+                .doesNotContain("  old: ", "recover-etcd");
     }
 
     @Test
@@ -121,5 +139,27 @@ class MembersAloneTest {
         assertThat(out.toString()).contains("S120");
         assertThat(errors.toString())
                 .contains("etcd does not answer", "b does not answer", "events --file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"list", "why", "membership", "doctor"})
+    void aNodeWithManagedEtcdIsToldHowToRecoverTheMajority(String command) throws Exception {
+        nodeSection = "tamada: {node: {secret: a-secret-for-this-test-only}}\n";
+        Path node = Files.createDirectories(directory.resolve("data.tamada/node"));
+        Files.writeString(node.resolve("node-id"), "n1");
+
+        run(command);
+
+        assertThat(out + "\n" + errors)
+                .contains("no automatic failover", "powered off", "tamada recover-etcd")
+                .doesNotContain("tamada leave b");
+    }
+
+    @Test
+    void membershipMarksTheNodeThatDoesNotAnswer() throws Exception {
+        assertThat(run("membership")).isZero();
+        assertThat(out.toString())
+                .containsPattern("a .* learner .* cannot reach 1 node ")
+                .containsPattern("b .* voter .* unreachable ");
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.cli.Sights;
 import io.tamada.cli.common.PatroniMember;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
@@ -19,6 +20,7 @@ import io.tamada.core.wal.TimelineHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -190,5 +192,21 @@ class WhyTextTest {
     private static TimelineHistory.Entry entry(int timeline, String at, String newLeader) {
         return new TimelineHistory.Entry(
                 new Timeline(timeline), new Lsn(timeline), "no recovery target", at, newLeader);
+    }
+
+    @Test
+    void aFormerLeaderThatHasLeftIsNoCandidate() {
+        ClusterView view =
+                Sights.view("b", B, C)
+                        .with()
+                        .departures(new Departures(new TreeSet<>(List.of("a")), new TreeSet<>()))
+                        .build();
+        WhyText why =
+                new WhyText("demo", view, List.of(term("a", 0), term("b", 1)), Map.of(), Map.of());
+
+        assertThat(why.of(null, "")).contains("Before, a led", "  c: ").doesNotContain("  a: ");
+        assertThat(why.of("a", ""))
+                .startsWith("a has left the cluster demo.")
+                .doesNotContain("To lead");
     }
 }

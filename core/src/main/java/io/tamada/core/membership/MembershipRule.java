@@ -4,7 +4,7 @@ package io.tamada.core.membership;
 /// never reused. The hundreds name the rule of discovery (D1 to D8, docs/adr/0015) behind it.
 public enum MembershipRule {
     // D0: nothing to do.
-    STEADY("D010", "the membership is as it should be"),
+    STEADY("D010", "no change of the etcd membership is planned"),
     NOT_OUR_TURN("D020", "another node looks after the membership"),
     CLUSTER_SILENT("D030", "etcd does not answer: the membership stays as it is"),
     CLIENT("D040", "this node has no vote in etcd, and uses the others'"),
@@ -38,7 +38,7 @@ public enum MembershipRule {
             "this node is the only etcd voter: checking first that etcd was not recovered without it"),
     MISSED(
             "D615",
-            "etcd has answered without this node's member: it is not started before that is sure"),
+            "this node's etcd member is missing from the member list: confirming that before etcd is started here"),
     JOINS("D620", "joining the cluster as its new member"),
     AWAITS_PLACE("D625", "there is a cluster: waiting to be added to it"),
     CHOOSES_FOUNDER("D630", "no node knows of a cluster: choosing who founds it"),
