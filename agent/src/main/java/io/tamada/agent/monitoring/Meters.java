@@ -15,6 +15,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.cluster.SyncState;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.Operation;
 import io.tamada.rest.PoolerApi;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The metrics that Micrometer keeps. Those whose names are given, by Patroni or by a release, are
 /// written by `MetricsDocument`: Micrometer would change some.
+///
+/// Every counter is exported before its first event, because `increase()` in Prometheus cannot see
+/// the event with which a series begins.
 final class Meters {
 
     private final PrometheusMeterRegistry registry =
@@ -88,6 +92,13 @@ final class Meters {
                         turn.config().synchronous().isOn()
                                 ? turn.config().synchronous().nodeCount()
                                 : 0);
+        for (RuleId rule : RuleId.values()) {
+            decisions(rule);
+        }
+        for (Operation.Kind kind : Operation.Kind.values()) {
+            operations(kind, true);
+            operations(kind, false);
+        }
     }
 
     private static ClusterView view(Snapshot turn) {
@@ -109,35 +120,40 @@ final class Meters {
 
     void observed(Snapshot turn) {
         if (turn.decision().rule() != last.decision().rule()) {
-            count(
-                    "tamada.decisions",
-                    "How often a rule has come into force.",
-                    "rule",
-                    turn.decision().rule().code());
+            decisions(turn.decision().rule()).increment();
         }
         Operation operation = turn.postgres().operation();
         if (!operation.equals(last.postgres().operation())) {
             switch (operation) {
-                case Operation.Succeeded done -> ended(done.kind(), true);
-                case Operation.Failed failed -> ended(failed.kind(), false);
+                case Operation.Succeeded done -> operations(done.kind(), true).increment();
+                case Operation.Failed failed -> operations(failed.kind(), false).increment();
                 case Operation.None _, Operation.Running _ -> {}
             }
         }
         last = turn;
     }
 
-    private void ended(Operation.Kind kind, boolean succeeded) {
-        count(
+    void delivered(String webhook, boolean succeeded) {
+        deliveries(webhook, succeeded).increment();
+    }
+
+    private Counter decisions(RuleId rule) {
+        return counter(
+                "tamada.decisions", "How often a rule has taken effect.", "rule", rule.code());
+    }
+
+    private Counter operations(Operation.Kind kind, boolean succeeded) {
+        return counter(
                 "tamada.operations",
-                "Starts, promotions, rewinds, clones and their kin.",
+                "Completed operations on PostgreSQL, such as starts, promotions and rewinds.",
                 "operation",
                 kind.name().toLowerCase(Locale.ROOT),
                 "result",
                 result(succeeded));
     }
 
-    void delivered(String webhook, boolean succeeded) {
-        count(
+    private Counter deliveries(String webhook, boolean succeeded) {
+        return counter(
                 "tamada.webhook.deliveries",
                 "Attempts to send an event.",
                 "webhook",
@@ -150,8 +166,9 @@ final class Meters {
         return succeeded ? "succeeded" : "failed";
     }
 
-    private void count(String name, String help, String... tags) {
-        Counter.builder(name).description(help).tags(tags).register(registry).increment();
+    /// Registers the counter at zero, unless it exists already.
+    private Counter counter(String name, String help, String... tags) {
+        return Counter.builder(name).description(help).tags(tags).register(registry);
     }
 
     String scrape() {
@@ -166,13 +183,15 @@ final class Meters {
                         .register(registry);
             }
         }
-        settings.get().tamada().webhooks().forEach(this::registerDropCounters);
+        settings.get().tamada().webhooks().forEach(this::registerWebhookCounters);
         poolers.refresh();
         return registry.scrape();
     }
 
-    /// The counters start at zero, because an alert cannot see the first increase of a new series.
-    private void registerDropCounters(Webhook hook) {
+    /// Called at each scrape, because a reload can add a webhook.
+    private void registerWebhookCounters(Webhook hook) {
+        deliveries(hook.name(), true);
+        deliveries(hook.name(), false);
         for (DroppedEvents.Reason reason : DroppedEvents.Reason.values()) {
             String name = "tamada.webhook.dropped.events";
             Tags tags = Tags.of("webhook", hook.name(), "reason", reason.label());

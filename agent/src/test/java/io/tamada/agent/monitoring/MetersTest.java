@@ -95,6 +95,23 @@ class MetersTest {
     }
 
     @Test
+    void countersAreZeroBeforeTheirFirstEvent() {
+        List<String> samples = samples();
+        assertThat(samples)
+                .contains(
+                        "tamada_operations_total{operation=\"rewind\",result=\"failed\"} 0.0",
+                        "tamada_webhook_deliveries_total{result=\"failed\",webhook=\"pager\"} 0.0",
+                        "tamada_webhook_deliveries_total{result=\"succeeded\",webhook=\"pager\"} 0.0");
+        assertThat(samples)
+                .filteredOn(line -> line.matches("tamada_operations_total.* 0\\.0"))
+                .hasSize(2 * Operation.Kind.values().length);
+        for (RuleId rule : RuleId.values()) {
+            assertThat(samples)
+                    .contains("tamada_decisions_total{rule=\"%s\"} 0.0".formatted(rule.code()));
+        }
+    }
+
+    @Test
     void dropCountersExistBeforeTheFirstDrop() {
         meters.delivered("pager", false);
         assertThat(samples())

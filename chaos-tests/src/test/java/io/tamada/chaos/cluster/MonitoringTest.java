@@ -234,7 +234,7 @@ class MonitoringTest {
                         List.of("sh", "-c", "promtool check metrics <scrape; true"));
         assertThat(complaints.lines())
                 .allMatch(line -> EXCUSED.keySet().stream().anyMatch(line::matches));
-        // PostgreSQL tells the lag in seconds only while something is written.
+        // The lag in seconds is absent while a standby is behind and has not been measured.
         List<String> shape =
                 scrape.lines()
                         .filter(

@@ -253,7 +253,7 @@ public final class MetricsDocument {
         SortedMap<String, Double> lagSeconds = new TreeMap<>();
         for (ReplicationConnection standby : status.replication()) {
             String address = standby.clientAddress() == null ? "" : standby.clientAddress();
-            ReplicationPart.stages(standby)
+            ReplicationPart.stages(standby, status.position())
                     .forEach(
                             (stage, how) -> {
                                 if (how.lag() != null) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// How far each connected standby is, as its upstream sees it: in bytes, and in seconds where
-/// PostgreSQL says.
+/// that is known.
 final class ReplicationPart {
 
     private ReplicationPart() {}
@@ -34,7 +34,7 @@ final class ReplicationPart {
             json.writeStringField("application_name", standby.applicationName());
             json.writeStringField("state", standby.state());
             json.writeStringField("sync_state", standby.syncState());
-            for (Map.Entry<String, Stage> stage : stages(standby).entrySet()) {
+            for (Map.Entry<String, Stage> stage : stages(standby, status.position()).entrySet()) {
                 Lsn reached = stage.getValue().reached();
                 Duration lag = stage.getValue().lag();
                 if (reached != null) {
@@ -53,13 +53,22 @@ final class ReplicationPart {
 
     record Stage(@Nullable Lsn reached, @Nullable Duration lag) {}
 
-    /// What a standby does with WAL, in that order.
-    static Map<String, Stage> stages(ReplicationConnection standby) {
+    /// The stages through which WAL passes on a standby, in that order.
+    ///
+    /// @param position the WAL position of the server that the standby streams from.
+    static Map<String, Stage> stages(ReplicationConnection standby, Lsn position) {
         Map<String, Stage> stages = new LinkedHashMap<>();
-        stages.put("write", new Stage(standby.written(), standby.lag().write()));
-        stages.put("flush", new Stage(standby.flushed(), standby.lag().flush()));
-        stages.put("replay", new Stage(standby.replayed(), standby.lag().replay()));
+        stages.put("write", stage(standby.written(), standby.lag().write(), position));
+        stages.put("flush", stage(standby.flushed(), standby.lag().flush(), position));
+        stages.put("replay", stage(standby.replayed(), standby.lag().replay(), position));
         return stages;
+    }
+
+    /// PostgreSQL clears the lag of an idle standby. That lag is zero if the standby has confirmed
+    /// all WAL, and unknown otherwise.
+    private static Stage stage(@Nullable Lsn reached, @Nullable Duration lag, Lsn position) {
+        boolean caughtUp = reached != null && !reached.isBefore(position);
+        return new Stage(reached, lag == null && caughtUp ? Duration.ZERO : lag);
     }
 
     static double seconds(Duration lag) {

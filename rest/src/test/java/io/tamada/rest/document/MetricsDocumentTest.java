@@ -107,6 +107,19 @@ class MetricsDocumentTest {
                         4096.0);
     }
 
+    /// The standby has written and flushed all WAL, and has 4096 bytes left to replay.
+    @Test
+    void anUnmeasuredLagIsZeroOnlyForAStageThatHasCaughtUp() {
+        world.primary();
+        String lag =
+                "tamada_replication_lag_seconds,"
+                        + "application_name=\"node-b\",client_addr=\"10.1.0.12\",stage=";
+        assertThat(samples())
+                .containsEntry(lag + "\"write\"", 0.0)
+                .containsEntry(lag + "\"flush\"", 0.0)
+                .doesNotContainKey(lag + "\"replay\"");
+    }
+
     @Test
     void aStandbyTellsItsPositionsAndNoLease() {
         world.standby();
