@@ -73,6 +73,12 @@ public record PgBouncerRelease(Path program, int number) {
         return number >= 119;
     }
 
+    /// Whether the parameters that PgBouncer tracks, such as `TimeZone`, also take effect when a
+    /// client sends them in the startup parameter `options`.
+    public boolean appliesOptions() {
+        return number >= 120;
+    }
+
     /// Releases 1.19 and 1.20 have `auth_dbname`, but not for a database that `*` matches.
     boolean hasAuthDatabase() {
         return number >= 121;
@@ -103,6 +109,12 @@ public record PgBouncerRelease(Path program, int number) {
             faults.add(
                     "cannot forward a query cancellation to another node:"
                             + " install 1.21 or later, or use a load balancer with source affinity");
+        }
+        if (!appliesOptions()) {
+            faults.add(
+                    "ignores every setting in the startup parameter \"options\" (PGOPTIONS): use"
+                            + " ALTER ROLE ... SET instead; 1.21 or later applies a few of them,"
+                            + " such as TimeZone");
         }
         if (!hasAuthDatabase()) {
             faults.add(

@@ -50,6 +50,10 @@ record PoolerConfig(
         if (release.preparesStatements()) {
             all.put("max_prepared_statements", 200);
         }
+        // With `options` in this list, PgBouncer 1.20 and later still apply the parameters that
+        // they track. track_extra_parameters keeps its default: it has no effect on parameters that
+        // the server does not report, a tracked default_transaction_read_only stays on after it was
+        // reset on the server, and a tracked search_path is unsafe with auth_user (CVE-2025-12819).
         List<String> ignored = new ArrayList<>(List.of("extra_float_digits", "options"));
         ignored.addAll(settings.ignoredParameters());
         all.put("ignore_startup_parameters", String.join(",", ignored));

@@ -84,6 +84,12 @@ class PoolerConfigTest {
     }
 
     @Test
+    void onlyReleasesThatIgnoreAllOptionsAreReported() {
+        assertThat(config(119).warnings(1, 0)).anyMatch(warning -> warning.contains("PGOPTIONS"));
+        assertThat(config(120).warnings(1, 0)).noneMatch(warning -> warning.contains("PGOPTIONS"));
+    }
+
+    @Test
     void thePoolsInUseAreComparedWithMaxConnections() {
         assertThat(config(124).warnings(3, 1)).isEmpty();
         assertThat(config(124).warnings(3, 2))
@@ -95,7 +101,7 @@ class PoolerConfigTest {
     @Test
     void theFaultsOfOldAndMixedReleasesAreNamed() {
         assertThat(config(118).warnings(1, 0))
-                .hasSize(4)
+                .hasSize(5)
                 .allMatch(warning -> warning.startsWith("PgBouncer 1.18 "));
         assertThat(config(121).warnings(1, 0)).singleElement().asString().contains("password");
         assertThat(PgBouncerRelease.incompatibility(List.of("1.18", "", "1.24")))

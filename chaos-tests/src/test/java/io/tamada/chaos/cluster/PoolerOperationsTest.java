@@ -9,7 +9,9 @@ import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -86,6 +88,7 @@ class PoolerOperationsTest {
         busyPoolsLeaveSlotsForDirectClients();
         aCancelRequestArrivesThroughAnotherNode();
         missingDatabasesAndUnsupportedParametersFailAtOnce();
+        onlyTrackedOptionsTakeEffect();
         aChangedPasswordDisconnectsOnlyItsClients();
         aRevokedPrivilegeApplies();
         theRulesOfTheLeaderApplyOnEveryNode();
@@ -226,12 +229,32 @@ class PoolerOperationsTest {
                 .hasMessageContaining("unsupported startup parameter: search_path");
     }
 
+    private void onlyTrackedOptionsTakeEffect() throws IOException, SQLException {
+        onLeader("ALTER ROLE app IN DATABASE d8 SET search_path = sales");
+        String options = "-c IntervalStyle=iso_8601 -c search_path=x -c statement_timeout=5s";
+        String database = "d8?options=" + URLEncoder.encode(options, StandardCharsets.UTF_8);
+        boolean applied = PgBouncerRelease.find(PooledClients.PGBOUNCER).appliesOptions();
+        try (Connection session = connect(leader.poolerPort(), "app", database)) {
+            assertThat(answer(session, "SHOW IntervalStyle"))
+                    .isEqualTo(applied ? "iso_8601" : "postgres");
+            assertThat(answer(session, "SHOW search_path")).isEqualTo("sales");
+            assertThat(answer(session, "SHOW statement_timeout")).isEqualTo("0");
+        }
+        assertThat(ask(leader.poolerPort(), "app", "d8", "SHOW IntervalStyle"))
+                .isEqualTo("postgres");
+    }
+
     /// The pooler logs in with SCRAM keys from the client's login, which a new salt invalidates.
+    /// Setting the stored verifier again keeps the salt.
     private void aChangedPasswordDisconnectsOnlyItsClients() throws SQLException {
         int port = leader.poolerPort();
         try (Connection changed = connect(port, "app", "d6");
                 Connection unchanged = connect(port, "other", "d6")) {
             onLeader("ALTER ROLE app PASSWORD '" + PooledClients.PASSWORD + "'");
+            onLeader(
+                    """
+                    DO $$ BEGIN EXECUTE format('ALTER ROLE other PASSWORD %L',
+                        (SELECT rolpassword FROM pg_authid WHERE rolname = 'other')); END $$""");
             assertThat(Rest.command(leader.restPort(), "POST", "/restart", "{}").body())
                     .contains("restarted successfully");
             assertThat(answer(changed, "SELECT 1"))
