@@ -43,9 +43,17 @@ public final class NodePoolers {
     private volatile @Nullable Snapshot turn;
 
     public NodePoolers(Supplier<AgentSettings> settings, PooledServer server, TimeSource clock) {
+        this(settings, server, PoolerSetup.localServer(server), clock);
+    }
+
+    NodePoolers(
+            Supplier<AgentSettings> settings,
+            PooledServer server,
+            PoolerSetup.LocalServer local,
+            TimeSource clock) {
         this.directory = server.settings().stateDirectory().resolve("pooler");
         this.clock = clock;
-        this.setup = new PoolerSetup(settings, server, directory);
+        this.setup = new PoolerSetup(settings, server.settings(), local, directory);
         int port = settings.get().tamada().pooler().port();
         for (PoolerApi.Access access : PoolerApi.Access.values()) {
             followers.add(new Follower(access, settings.get().name(), port++, server.sessions()));

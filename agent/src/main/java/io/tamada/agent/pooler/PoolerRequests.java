@@ -16,11 +16,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Answers `/pooler`: the other end of [PlannedPause].
-public record PoolerRequests(
-        NodePoolers poolers, PlannedPause planned, PoolerPeers peers, SnapshotBoard snapshots)
-        implements PoolerApi {
+public final class PoolerRequests implements PoolerApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerRequests.class);
+
+    private final NodePoolers poolers;
+    private final List<Pool> pools;
+    private final PlannedPause planned;
+    private final PoolerPeers peers;
+    private final SnapshotBoard snapshots;
+
+    public PoolerRequests(
+            NodePoolers poolers, PlannedPause planned, PoolerPeers peers, SnapshotBoard snapshots) {
+        this(poolers, poolers.pools(), planned, peers, snapshots);
+    }
+
+    PoolerRequests(
+            NodePoolers poolers,
+            List<Pool> pools,
+            PlannedPause planned,
+            PoolerPeers peers,
+            SnapshotBoard snapshots) {
+        this.poolers = poolers;
+        this.pools = pools;
+        this.planned = planned;
+        this.peers = peers;
+        this.snapshots = snapshots;
+    }
 
     @Override
     public PoolerApi.Health health(PoolerApi.Access access) {
@@ -38,7 +60,7 @@ public record PoolerRequests(
                             Body.empty().put("missing", poolers.missingRequirement());
                     case "pause" -> Body.empty().put("drained", pause(member));
                     case "resume" -> {
-                        poolers.pools().forEach(pool -> pool.callOff(member));
+                        pools.forEach(pool -> pool.callOff(member));
                         yield Body.empty();
                     }
                     case "await" -> awaitResume();
@@ -64,7 +86,7 @@ public record PoolerRequests(
         Duration budget = settings().pauseBudget();
         long endNanos = System.nanoTime() + budget.toNanos();
         boolean drained = true;
-        for (Pool pool : poolers.pools()) {
+        for (Pool pool : pools) {
             try {
                 if (drained && pool.pauseFor(member, budget)) {
                     drained =
@@ -83,7 +105,7 @@ public record PoolerRequests(
         long clients = 0;
         long millis = 0;
         try {
-            for (Pool pool : poolers.pools()) {
+            for (Pool pool : pools) {
                 Pool.Waited waited = pool.awaitResume(Pool.OUTAGE);
                 if (waited == null) {
                     return Body.empty();

@@ -30,23 +30,56 @@ final class PoolerSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
     static final Duration AGAIN_AFTER = Duration.ofSeconds(10);
+    private static final String WAITING_FOR_SERVER =
+            "the local server has not told its rules for clients yet";
+
+    /// The requests that are made to the local server.
+    interface LocalServer {
+
+        /// See [PooledServer#access].
+        PooledServer.@Nullable Access access() throws IOException;
+
+        /// See [PoolerRole#provide].
+        void provide(PostgresSettings.Role role, boolean everywhere) throws IOException;
+    }
+
+    private record Postgres(PooledServer server, HbaReader hba, PoolerRole poolerRole)
+            implements LocalServer {
+
+        @Override
+        public PooledServer.@Nullable Access access() throws IOException {
+            return server.access(hba);
+        }
+
+        @Override
+        public void provide(PostgresSettings.Role role, boolean everywhere) throws IOException {
+            poolerRole.provide(role, everywhere);
+        }
+    }
 
     private final Supplier<AgentSettings> settings;
-    private final PooledServer server;
-    private final PoolerRole role;
-    private final HbaReader hba = new HbaReader();
+    private final PostgresSettings postgres;
+    private final LocalServer server;
     private final PoolerCertificate certificate;
     private PooledServer.@Nullable Access access;
     private volatile List<String> warnings = List.of();
     private @Nullable PgBouncerRelease release;
     private volatile @Nullable PoolerConfig config;
-    private volatile String trouble = "the local server has not told its rules for clients yet";
+    private volatile String trouble = WAITING_FOR_SERVER;
 
-    PoolerSetup(Supplier<AgentSettings> settings, PooledServer server, Path directory) {
+    PoolerSetup(
+            Supplier<AgentSettings> settings,
+            PostgresSettings postgres,
+            LocalServer server,
+            Path directory) {
         this.settings = settings;
+        this.postgres = postgres;
         this.server = server;
-        this.role = new PoolerRole(server);
         this.certificate = new PoolerCertificate(directory.resolve("server.pem"));
+    }
+
+    static LocalServer localServer(PooledServer server) {
+        return new Postgres(server, new HbaReader(), new PoolerRole(server));
     }
 
     /// Null until it has succeeded once; [#trouble] says why.
@@ -85,7 +118,7 @@ final class PoolerSetup {
             if (release == null) {
                 release = PgBouncerRelease.find(settings.get().tamada().pooler().program());
             }
-            PooledServer.Access read = turn.postgres().status() == null ? null : server.access(hba);
+            PooledServer.Access read = turn.postgres().status() == null ? null : server.access();
             // New settings also take effect while the local server is down.
             access = read != null ? read : access;
             if (access != null) {
@@ -94,8 +127,10 @@ final class PoolerSetup {
             if (read != null
                     && turn.postgres().isPrimary()
                     && turn.lease() instanceof LeaderLease.Held) {
-                role.provide(login(), !release.hasAuthDatabase());
+                server.provide(login(), !release.hasAuthDatabase());
             }
+            // Nothing has failed, so this is the only reason left for a missing configuration.
+            trouble = WAITING_FOR_SERVER;
         } catch (IOException failure) {
             String before = trouble;
             trouble = FileFailure.text(failure);
@@ -136,7 +171,7 @@ final class PoolerSetup {
     /// Every node arrives at the same password, and whoever knows that of replication can read all
     /// the others anyway. The pooler checks the server's certificate as replication does.
     private PostgresSettings.Role login() throws IOException {
-        PostgresSettings.Role replication = server.settings().roles().replication();
+        PostgresSettings.Role replication = postgres.roles().replication();
         if (replication.password() == null || replication.password().isEmpty()) {
             throw new IOException(
                     "postgresql.authentication.replication needs a password, from which that of the pooler is derived");

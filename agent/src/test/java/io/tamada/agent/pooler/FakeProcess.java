@@ -17,6 +17,8 @@ final class FakeProcess implements PoolerProcess {
     PoolLimits limits = PoolLimits.configured(Fixtures.SETTINGS);
     @Nullable PoolRoute route;
     boolean diskIsFull;
+    boolean drains = true;
+    boolean consoleFails;
 
     /// Returns the commands since the previous call.
     List<String> takeCommands() {
@@ -73,8 +75,11 @@ final class FakeProcess implements PoolerProcess {
     }
 
     @Override
-    public boolean drainsWithin(Duration time) {
-        return true;
+    public boolean drainsWithin(Duration time) throws IOException {
+        if (consoleFails) {
+            throw new IOException("Connection refused");
+        }
+        return drains;
     }
 
     @Override
