@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,16 +125,25 @@ public final class Incidents {
 
     /// Looks until the thread that is returned is interrupted.
     public Thread watch(EtcdConnection etcd, InstanceProcesses processes) {
-        return Thread.ofPlatform().name("incidents").daemon().start(() -> look(etcd, processes));
+        return watch(new Probes(processes::stopped, etcd::unreachable, etcd::raftTerm));
     }
 
-    private void look(EtcdConnection etcd, InstanceProcesses processes) {
+    /// The sources that the thread polls.
+    record Probes(
+            Supplier<List<String>> stoppedProcesses,
+            Supplier<List<String>> unreachableEtcdMembers,
+            LongSupplier raftTerm) {}
 
+    Thread watch(Probes probes) {
+        return Thread.ofPlatform().name("incidents").daemon().start(() -> look(probes));
+    }
+
+    private void look(Probes probes) {
         for (long pulse = 1; sleeps(); pulse++) {
             Snapshot turn = last;
             try {
                 if (turn != null) {
-                    look(turn, pulse, etcd, processes);
+                    look(turn, pulse, probes);
                 }
             } catch (RuntimeException bug) {
                 // A thread that dies ends the agent, and causes are not worth that.
@@ -141,19 +152,20 @@ public final class Incidents {
         }
     }
 
-    private void look(Snapshot turn, long pulse, EtcdConnection etcd, InstanceProcesses processes) {
+    private void look(Snapshot turn, long pulse, Probes probes) {
         whoseSilence(turn);
         if (pulse % PULSES_A_TTL == 0) {
-            stands(Cause.PROCESS_STOPPED, processes.stopped());
+            stands(Cause.PROCESS_STOPPED, probes.stoppedProcesses().get());
         }
+        long currentTerm = probes.raftTerm().getAsLong();
         // One member is enough to watch etcd.
         if (turn.lease() instanceof LeaderLease.Held) {
-            stands(Cause.ETCD_MEMBER_DOWN, etcd.unreachable());
-            if (term != 0 && etcd.raftTerm() > term) {
-                note(Cause.ETCD_ELECTION, "it is in term " + etcd.raftTerm());
+            stands(Cause.ETCD_MEMBER_DOWN, probes.unreachableEtcdMembers().get());
+            if (term != 0 && currentTerm > term) {
+                note(Cause.ETCD_ELECTION, "it is in term " + currentTerm);
             }
         }
-        term = etcd.raftTerm();
+        term = currentTerm;
     }
 
     private boolean sleeps() {
