@@ -13,7 +13,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,15 +32,15 @@ final class UpstreamNameCheck {
     /// The member of a leftover slot may return, so such a slot is checked more often.
     private static final Duration LEFTOVER_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private static final int FIRST_THAT_TELLS_OF_SLOTS = 15;
-
     private final InstanceParts instance;
+    private final SourceSlots slots;
     private final NamesakeSlot namesake = new NamesakeSlot();
     private boolean leftoverSlot;
     private long askedAtNanos = System.nanoTime() - ASK_EVERY.toNanos();
 
     UpstreamNameCheck(InstanceParts instance) {
         this.instance = instance;
+        this.slots = new SourceSlots(instance.sessions(), ANSWER_WITHIN);
     }
 
     /// Asks now and then.
@@ -66,17 +65,16 @@ final class UpstreamNameCheck {
         try (Connection connection =
                         instance.sessions().remote(server, role, Kind.REPLICATION, ANSWER_WITHIN);
                 Statement statement = connection.createStatement()) {
-            if (connection.getMetaData().getDatabaseMajorVersion() < FIRST_THAT_TELLS_OF_SLOTS) {
-                return false;
-            }
+            int major = connection.getMetaData().getDatabaseMajorVersion();
             Set<String> awaited = synchronousStandbys(statement);
             if (awaited.contains(name.toLowerCase(Locale.ROOT))) {
                 return false;
             }
+            // A leader has a slot for each of its members, from before the member is cloned.
             Lsn position =
                     slot.equals(instance.configuration().slotThere())
                             ? null
-                            : slotPosition(statement, slot);
+                            : slots.position(server, role, major, statement, slot);
             if (position == null) {
                 namesake.dropped();
                 return true;
@@ -92,20 +90,6 @@ final class UpstreamNameCheck {
     private static Set<String> synchronousStandbys(Statement statement) throws SQLException {
         try (ResultSet row = statement.executeQuery("SHOW synchronous_standby_names")) {
             return row.next() ? Set.copyOf(StandbyNames.parse(row.getString(1)).names()) : Set.of();
-        }
-    }
-
-    /// A leader has a slot for each of its members, from before the member is cloned.
-    ///
-    /// @return null if there is no such slot.
-    private static @Nullable Lsn slotPosition(Statement statement, String slot)
-            throws SQLException {
-        try (ResultSet row = statement.executeQuery("READ_REPLICATION_SLOT " + slot)) {
-            if (!row.next() || row.getString("slot_type") == null) {
-                return null;
-            }
-            String position = row.getString("restart_lsn");
-            return position == null ? Lsn.ZERO : Lsn.parse(position);
         }
     }
 
