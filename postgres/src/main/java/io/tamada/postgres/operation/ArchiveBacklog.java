@@ -34,6 +34,8 @@ public final class ArchiveBacklog {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("%([%fp])");
 
+    private static final int FIRST_WITH_ARCHIVE_LIBRARY = 15;
+
     /// The exit code of a process that SIGKILL has terminated.
     private static final int KILLED = 128 + PosixKill.SIGKILL;
 
@@ -62,6 +64,7 @@ public final class ArchiveBacklog {
         SortedSet<String> segments = ready();
         String command = segments.isEmpty() ? null : command("on", "always");
         if (command == null) {
+            warnIfLeftByLibrary(segments);
             return;
         }
         for (String segment : segments) {
@@ -136,22 +139,49 @@ public final class ArchiveBacklog {
         return segments;
     }
 
-    /// The user's command; null where there is none.
+    /// The user's command; null if there is none, or if `archive_library` overrides it.
     ///
     /// @param modes of `archive_mode`, in which it is to be run.
     @Nullable String command(String... modes) throws InterruptedException {
-        ConfiguredSettings configured =
-                new ConfiguredSettings(instance.settings(), instance.state(), log);
+        ConfiguredSettings configured = configured();
         try {
             if (!List.of(modes).contains(configured.of("archive_mode"))) {
                 return null;
             }
             String command = configured.of("archive_command");
-            return command.isBlank() ? null : command;
+            return command.isBlank() || usesLibrary() ? null : command;
         } catch (IOException unreadable) {
             LOG.warn("{}", unreadable.getMessage());
             return null;
         }
+    }
+
+    /// Whether the server archives through `archive_library`, which the agent cannot call.
+    private boolean usesLibrary() throws IOException, InterruptedException {
+        return instance.directory().serverMajor() >= FIRST_WITH_ARCHIVE_LIBRARY
+                && !configured().of("archive_library").isEmpty();
+    }
+
+    /// Names the files that a former primary will not archive as a standby, because its
+    /// `archive_library` runs only on a primary.
+    void warnIfLeftByLibrary(SortedSet<String> files) throws InterruptedException {
+        try {
+            if (!files.isEmpty() && usesLibrary() && configured().of("archive_mode").equals("on")) {
+                LOG.warn(
+                        "{} WAL files from {} to {} are not archived, and the agent cannot call"
+                                + " archive_library. Copy them from pg_wal to the archive before"
+                                + " the standby removes them, or take a new base backup",
+                        files.size(),
+                        files.first(),
+                        files.last());
+            }
+        } catch (IOException unreadable) {
+            LOG.warn("{}", unreadable.getMessage());
+        }
+    }
+
+    private ConfiguredSettings configured() {
+        return new ConfiguredSettings(instance.settings(), instance.state(), log);
     }
 
     /// As PostgreSQL fills it in (manual, section "Setting Up WAL Archiving").

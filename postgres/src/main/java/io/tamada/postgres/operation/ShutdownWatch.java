@@ -202,9 +202,9 @@ final class ShutdownWatch {
         if (new ArchiveBacklog(instance, "shutdown-archive").command("on", "always") == null) {
             archiverIsNeeded = true;
             LOG.warn(
-                    "The archiver (pid {}) delays the shutdown. It is not terminated, because there"
-                            + " is no archive_command with which the agent could archive the"
-                            + " remaining WAL",
+                    "The archiver (pid {}) delays the shutdown. It is not terminated, because the"
+                            + " server uses archive_library or has no archive_command, so the"
+                            + " agent could not archive the remaining WAL",
                     archiver.pid());
             return;
         }

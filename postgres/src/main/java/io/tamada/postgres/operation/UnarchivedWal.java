@@ -90,6 +90,7 @@ public final class UnarchivedWal implements AutoCloseable {
         }
         String command = backlog.command("on");
         if (command == null) {
+            backlog.warnIfLeftByLibrary(owed);
             return;
         }
         if (remote != null && last != null) {
