@@ -28,6 +28,7 @@ import io.tamada.rest.document.SmallDocuments;
 import io.tamada.rest.document.StatusFacts;
 import io.tamada.rest.document.WhyDocument;
 import io.tamada.rest.greeting.GreetingApi;
+import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.health.HealthFacts;
 import io.tamada.rest.health.HealthFacts.LeaseCover;
 import io.tamada.rest.health.HealthParameters;
@@ -104,14 +105,7 @@ public final class ReadApi {
 
     Answer answer(Route.Read read, Target target) {
         return switch (read) {
-            case Route.Health(var check) -> {
-                Moment moment = moment();
-                HealthVerdict verdict =
-                        HealthRules.judge(
-                                check, HealthParameters.of(target.query()), moment.health());
-                yield Answer.json(
-                        verdict.httpStatus(), bodies.of(status(moment.health()), verdict));
-            }
+            case Route.Health(var check) -> health(check, target, moment().health());
             case Route.Pooler(var access) -> {
                 PoolerApi.Health health = agent.poolers().health(access);
                 yield Answer.json(
@@ -134,11 +128,22 @@ public final class ReadApi {
         return Answer.json(answer.status(), answer.body().getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Whether this member is finishing the bootstrap of the cluster, and `/primary` is about to
-    /// turn to 200. Patroni writes the leader key only at the end of a bootstrap, so scripts expect
-    /// a primary as soon as they see the key. Tamada takes the key before it starts the server.
-    boolean isFinishingBootstrap() {
+    private Answer health(HealthCheck check, Target target, HealthFacts health) {
+        HealthVerdict verdict = HealthRules.judge(check, HealthParameters.of(target.query()), health);
+        return Answer.json(verdict.httpStatus(), bodies.of(status(health), verdict));
+    }
+
+    /// The answer to `/primary`; null if it is about to change and is worth waiting for.
+    @Nullable Answer primaryIfSettled(Target target) {
         HealthFacts health = moment().health();
+        return isFirstPrimaryOpening(health) ? null : health(HealthCheck.PRIMARY, target, health);
+    }
+
+    /// Whether this member is the cluster's first primary and is about to accept clients: during
+    /// the bootstrap, or after any later start on timeline 1. Patroni writes the leader key only at
+    /// the end of a bootstrap, so scripts expect a primary as soon as they see the key. Tamada takes
+    /// the key before it starts the server.
+    private static boolean isFirstPrimaryOpening(HealthFacts health) {
         Snapshot snapshot = health.snapshot();
         if (!health.leads() || snapshot == null || health.standbyCluster()) {
             return false;

@@ -32,7 +32,6 @@ import io.tamada.rest.health.HealthCheck;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -155,20 +154,14 @@ final class RequestGate extends ChannelDuplexHandler {
             }
             if (STATUS.equals(route.read()) && isAgent(request)) {
                 Monotonic demanded = defer();
-                answerWhen(
+                answerWhenReady(
                         context,
                         request,
-                        () -> api.isReadSince(demanded) || api.isLate(demanded),
-                        () -> api.statusReadSince(demanded));
+                        () -> api.isReadSince(demanded) || api.isLate(demanded) ? api.statusReadSince(demanded) : null);
                 return;
             }
-            if (PRIMARY.equals(route.read()) && api.isFinishingBootstrap()) {
-                Monotonic demanded = defer();
-                answerWhen(
-                        context,
-                        request,
-                        () -> !api.isFinishingBootstrap() || api.isLate(demanded),
-                        () -> api.answer(PRIMARY, target));
+            if (PRIMARY.equals(route.read())) {
+                answerPrimary(context, request, target);
                 return;
             }
             respond(
@@ -227,23 +220,34 @@ final class RequestGate extends ChannelDuplexHandler {
         return api.demandReading();
     }
 
-    /// Answers as soon as the condition holds, without blocking the event loop.
-    private void answerWhen(
-            ChannelHandlerContext context,
-            HttpRequest request,
-            BooleanSupplier ready,
-            Supplier<Answer> answer) {
+    private void answerPrimary(ChannelHandlerContext context, HttpRequest request, Target target) {
+        Answer settled = api.primaryIfSettled(target);
+        if (settled != null) {
+            respond(context, request, settled);
+            return;
+        }
+        Monotonic demanded = defer();
+        answerWhenReady(context, request,
+                () -> api.isLate(demanded) ? api.answer(PRIMARY, target) : api.primaryIfSettled(target));
+    }
+
+    /// Polls until there is an answer, without blocking the event loop.
+    private void answerWhenReady(
+            ChannelHandlerContext context, HttpRequest request, Supplier<@Nullable Answer> poll) {
         if (!context.channel().isActive()) {
             ReferenceCountUtil.release(request);
-        } else if (ready.getAsBoolean()) {
+            return;
+        }
+        Answer answer = poll.get();
+        if (answer != null) {
             commandRunning = false;
-            respond(context, request, answer.get());
+            respond(context, request, answer);
             context.flush();
         } else {
             var _ =
                     context.executor()
                             .schedule(
-                                    () -> answerWhen(context, request, ready, answer),
+                                    () -> answerWhenReady(context, request, poll),
                                     LOOK_AGAIN_MILLIS,
                                     TimeUnit.MILLISECONDS);
         }
