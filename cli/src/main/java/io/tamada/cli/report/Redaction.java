@@ -2,11 +2,7 @@ package io.tamada.cli.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.agent.settings.YamlDocument;
 import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.dcs.codec.Secrets;
@@ -64,36 +60,16 @@ final class Redaction {
     /// Any other file. A JSON document remains valid JSON.
     String file(String content) {
         try {
-            return Secrets.hidden(redact(JSON.readTree(content))).toPrettyString();
+            return ExportFilter.document(JSON.readTree(content), this::withoutRemembered).toPrettyString();
         } catch (JsonProcessingException notJson) {
-            return redact(content);
+            return withoutRemembered(ExportFilter.text(content));
         }
     }
 
-    private JsonNode redact(JsonNode node) {
-        switch (node) {
-            case ObjectNode object ->
-                    object.properties()
-                            .forEach(
-                                    entry ->
-                                            entry.setValue(
-                                                    ExportFilter.isCommand(entry.getKey())
-                                                            ? new TextNode(ExportFilter.OMITTED)
-                                                            : redact(entry.getValue())));
-            case ArrayNode list -> {
-                for (int i = 0; i < list.size(); i++) {
-                    list.set(i, redact(list.get(i)));
-                }
-            }
-            default -> {}
-        }
-        return node.isTextual() ? new TextNode(redact(node.textValue())) : node;
-    }
-
-    private String redact(String text) {
-        String result = ExportFilter.text(text);
+    private String withoutRemembered(String text) {
+        String result = text;
         for (String value : masked) {
-            result = result.replace(value, ExportFilter.OMITTED);
+            result = result.replace(value, Secrets.HIDDEN);
         }
         return result;
     }

@@ -8,6 +8,7 @@ import io.tamada.core.cluster.ConfigChange;
 import io.tamada.dcs.kv.Bytes;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +20,15 @@ import org.jspecify.annotations.Nullable;
 /// connection strings, and settings whose meaning Tamada does not know.
 public final class ExportFilter {
 
-    public static final String OMITTED = "***";
+    /// Settings that hold a command or a connection string.
+    private static final Pattern COMMAND = Pattern.compile("(command|cmd|conninfo|script)(\\.|$)");
 
-    /// Settings that hold a command or a credential. Everything below them is omitted too.
+    /// Hooks, and settings that hold a credential. Everything below them is omitted too.
     private static final Pattern SENSITIVE_SETTING =
             Pattern.compile(
                     "(^|\\.)(callbacks|before_stop|pre_promote|post_bootstrap|post_init|webhooks"
                             + "|auth|https?_extra_headers|static_fields)(\\.|$)"
-                            + "|(command|cmd|conninfo|script|key|pwd|[._-]pass)(\\.|$)");
+                            + "|(key|pwd|[._-]pass)(\\.|$)");
 
     /// A subsection of `postgresql` or `bootstrap` that is not listed here belongs to a user's
     /// script, and its values are passed to that script as options.
@@ -72,26 +74,36 @@ public final class ExportFilter {
 
     /// A message or a part of a log, without quoted commands, URLs and passwords.
     public static String text(String text) {
-        String withoutCommands = QUOTED_COMMAND.matcher(text).replaceAll("$1" + OMITTED);
+        String withoutCommands = QUOTED_COMMAND.matcher(text).replaceAll("$1" + Secrets.HIDDEN);
         return Secrets.hidden(
                 URL.matcher(withoutCommands)
                         .replaceAll(
                                 url ->
                                         MEMBER_URL.matcher(url.group(1)).matches()
                                                 ? "$0"
-                                                : "://" + OMITTED));
+                                                : "://" + Secrets.HIDDEN));
     }
 
-    /// Whether the PostgreSQL parameter of this name holds a command or a connection string.
-    public static boolean isCommand(String parameter) {
-        return parameter.endsWith("_command") || parameter.endsWith("conninfo");
+    /// A JSON document other than a configuration, without commands and secrets. A field that is
+    /// named just `command` is one of Tamada's own, and is treated as ordinary text.
+    ///
+    /// @param mask is applied to each remaining string, after [#text].
+    public static JsonNode document(JsonNode document, UnaryOperator<String> mask) {
+        return Secrets.hidden(
+                document,
+                name -> Secrets.isSecretName(name) || (isCommand(name) && !name.equals("command")),
+                value -> mask.apply(text(value)));
+    }
+
+    private static boolean isCommand(String setting) {
+        return COMMAND.matcher(setting).find();
     }
 
     /// Describes the change of one setting for an event.
     public static String change(ConfigChange.Setting setting) {
         String from = value(setting.path(), setting.from());
         String to = value(setting.path(), setting.to());
-        if (!from.equals(OMITTED) && !to.equals(OMITTED)) {
+        if (!from.equals(Secrets.HIDDEN) && !to.equals(Secrets.HIDDEN)) {
             return "%s from %s to %s".formatted(setting.path(), from, to);
         }
         if (setting.to() == null) {
@@ -107,7 +119,7 @@ public final class ExportFilter {
         }
         JsonNode parsed = Json.parse(Bytes.utf8(json));
         JsonNode shown = parsed == null ? null : filter(path, parsed, _ -> {});
-        return shown == null || OMITTED.equals(shown.textValue()) ? OMITTED : Json.text(shown);
+        return shown == null || Secrets.HIDDEN.equals(shown.textValue()) ? Secrets.HIDDEN : Json.text(shown);
     }
 
     private static JsonNode filter(String path, JsonNode node, Consumer<String> omitted) {
@@ -130,17 +142,17 @@ public final class ExportFilter {
         String setting = path.toLowerCase(Locale.ROOT);
         if (ACCESS_RULES.matcher(setting).find()) {
             Matcher options = AUTHENTICATION_OPTIONS.matcher(node.asText());
-            return new TextNode(options.replaceFirst("=" + OMITTED));
+            return new TextNode(options.replaceFirst("=" + Secrets.HIDDEN));
         }
         if (isSensitive(setting, node.asText())) {
             omitted.accept(node.asText());
-            return new TextNode(OMITTED);
+            return new TextNode(Secrets.HIDDEN);
         }
         return node;
     }
 
     private static boolean isSensitive(String setting, String value) {
-        if (SENSITIVE_SETTING.matcher(setting).find()
+        if (isCommand(setting) || SENSITIVE_SETTING.matcher(setting).find()
                 || SCRIPT_OPTION.matcher(setting).find()
                 || Secrets.isSecretName(setting.substring(setting.lastIndexOf('.') + 1))
                 || value.contains("://")) {

@@ -6,13 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// Takes out of a dynamic configuration what nobody should read in a history: values whose name
 /// says so, and passwords inside commands, connection strings and URLs.
 public final class Secrets {
 
-    private static final String HIDDEN = "***";
+    public static final String HIDDEN = "***";
 
     private static final Pattern NAME =
             Pattern.compile("(?i)passw|passphrase|secret|token|credential|api_?key");
@@ -37,25 +39,31 @@ public final class Secrets {
 
     /// The same document without them, its members in the order of their names.
     public static JsonNode hidden(JsonNode node) {
+        return hidden(node, Secrets::isSecretName, Secrets::hidden);
+    }
+
+    /// @param isSecret selects by name the members whose whole value is hidden.
+    /// @param redact is applied to every other string.
+    static JsonNode hidden(JsonNode node, Predicate<String> isSecret, UnaryOperator<String> redact) {
         return switch (node) {
             case ObjectNode object -> {
                 ObjectNode copy = Json.object();
                 for (Map.Entry<String, JsonNode> entry : sorted(object).entrySet()) {
-                    if (isSecretName(entry.getKey()) && !entry.getValue().isNull()) {
+                    if (isSecret.test(entry.getKey()) && !entry.getValue().isNull()) {
                         copy.put(entry.getKey(), HIDDEN);
                     } else {
-                        copy.set(entry.getKey(), hidden(entry.getValue()));
+                        copy.set(entry.getKey(), hidden(entry.getValue(), isSecret, redact));
                     }
                 }
                 yield copy;
             }
             case ArrayNode list -> {
                 ArrayNode copy = Json.array();
-                list.forEach(item -> copy.add(hidden(item)));
+                list.forEach(item -> copy.add(hidden(item, isSecret, redact)));
                 yield copy;
             }
             case JsonNode text when text.isTextual() ->
-                    Json.object().textNode(hidden(text.textValue()));
+                    Json.object().textNode(redact.apply(text.textValue()));
             default -> node;
         };
     }
