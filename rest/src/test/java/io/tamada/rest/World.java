@@ -299,7 +299,7 @@ public final class World implements TimeSource {
                                 LEADER_LSN,
                                 LEADER_LSN,
                                 new Lsn(LEADER_LSN.value() - 4096),
-                                lag)),
+lag, 4711)),
                 PendingRestart.NONE,
                 150_008,
                 "2026-01-02 03:04:05.678901+00",

@@ -246,34 +246,6 @@ public record ServerStatus(
             Lag lag,
             long pid) {
 
-        /// A connection whose WAL sender's process ID is not known.
-        public ReplicationConnection(
-                String applicationName,
-                String user,
-                @Nullable String clientAddress,
-                String state,
-                String syncState,
-                int syncPriority,
-                @Nullable Lsn sent,
-                @Nullable Lsn written,
-                @Nullable Lsn flushed,
-                @Nullable Lsn replayed,
-                Lag lag) {
-            this(
-                    applicationName,
-                    user,
-                    clientAddress,
-                    state,
-                    syncState,
-                    syncPriority,
-                    sent,
-                    written,
-                    flushed,
-                    replayed,
-                    lag,
-                    0);
-        }
-
         /// Whether it has caught up, and gets WAL as it is written.
         public boolean isStreaming() {
             return state.equals("streaming");

@@ -100,7 +100,7 @@ class SyncCandidatesTest {
                 flushed.written(),
                 flushed.flushed(),
                 Facts.lsn(replayed),
-                ServerStatus.Lag.UNKNOWN);
+                ServerStatus.Lag.UNKNOWN, flushed.pid());
     }
 
     private static ReplicationConnection from(String address, ReplicationConnection connection) {
@@ -115,7 +115,7 @@ class SyncCandidatesTest {
                 connection.written(),
                 connection.flushed(),
                 connection.replayed(),
-                connection.lag());
+                connection.lag(), connection.pid());
     }
 
     /// PostgreSQL waits for either of them, and only one may be elected here.
