@@ -53,7 +53,8 @@ public final class SyncFacts {
                 Facts.lsn(flushed),
                 Facts.lsn(flushed),
                 Facts.lsn(flushed),
-                ServerStatus.Lag.UNKNOWN, 4711);
+                ServerStatus.Lag.UNKNOWN,
+                4711);
     }
 
     /// A primary that has written up to 5000.

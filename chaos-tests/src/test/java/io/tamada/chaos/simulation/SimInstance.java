@@ -283,7 +283,8 @@ final class SimInstance {
                             new Lsn(follower.flushedLsn),
                             new Lsn(follower.flushedLsn),
                             new Lsn(follower.flushedLsn),
-                            ServerStatus.Lag.UNKNOWN, 1000L + replication.size()));
+                            ServerStatus.Lag.UNKNOWN,
+                            1000L + replication.size()));
         }
         for (SimInstance follower : followers()) {
             slots.computeIfPresent(

@@ -60,7 +60,8 @@ final class Redaction {
     /// Any other file. A JSON document remains valid JSON.
     String file(String content) {
         try {
-            return ExportFilter.document(JSON.readTree(content), this::withoutRemembered).toPrettyString();
+            return ExportFilter.document(JSON.readTree(content), this::withoutRemembered)
+                    .toPrettyString();
         } catch (JsonProcessingException notJson) {
             return withoutRemembered(ExportFilter.text(content));
         }

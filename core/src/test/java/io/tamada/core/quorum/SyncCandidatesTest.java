@@ -100,7 +100,8 @@ class SyncCandidatesTest {
                 flushed.written(),
                 flushed.flushed(),
                 Facts.lsn(replayed),
-                ServerStatus.Lag.UNKNOWN, flushed.pid());
+                ServerStatus.Lag.UNKNOWN,
+                flushed.pid());
     }
 
     private static ReplicationConnection from(String address, ReplicationConnection connection) {
@@ -115,7 +116,8 @@ class SyncCandidatesTest {
                 connection.written(),
                 connection.flushed(),
                 connection.replayed(),
-                connection.lag(), connection.pid());
+                connection.lag(),
+                connection.pid());
     }
 
     /// PostgreSQL waits for either of them, and only one may be elected here.

@@ -119,7 +119,9 @@ public final class ExportFilter {
         }
         JsonNode parsed = Json.parse(Bytes.utf8(json));
         JsonNode shown = parsed == null ? null : filter(path, parsed, _ -> {});
-        return shown == null || Secrets.HIDDEN.equals(shown.textValue()) ? Secrets.HIDDEN : Json.text(shown);
+        return shown == null || Secrets.HIDDEN.equals(shown.textValue())
+                ? Secrets.HIDDEN
+                : Json.text(shown);
     }
 
     private static JsonNode filter(String path, JsonNode node, Consumer<String> omitted) {
@@ -152,7 +154,8 @@ public final class ExportFilter {
     }
 
     private static boolean isSensitive(String setting, String value) {
-        if (isCommand(setting) || SENSITIVE_SETTING.matcher(setting).find()
+        if (isCommand(setting)
+                || SENSITIVE_SETTING.matcher(setting).find()
                 || SCRIPT_OPTION.matcher(setting).find()
                 || Secrets.isSecretName(setting.substring(setting.lastIndexOf('.') + 1))
                 || value.contains("://")) {

@@ -44,7 +44,8 @@ public final class Secrets {
 
     /// @param isSecret selects by name the members whose whole value is hidden.
     /// @param redact is applied to every other string.
-    static JsonNode hidden(JsonNode node, Predicate<String> isSecret, UnaryOperator<String> redact) {
+    static JsonNode hidden(
+            JsonNode node, Predicate<String> isSecret, UnaryOperator<String> redact) {
         return switch (node) {
             case ObjectNode object -> {
                 ObjectNode copy = Json.object();

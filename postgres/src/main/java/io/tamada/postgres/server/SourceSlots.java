@@ -43,7 +43,8 @@ final class SourceSlots {
     /// @param replication a statement of a replication connection to the server.
     /// @return the slot's `restart_lsn`; zero if it reserves no WAL; null if there is no such slot.
     /// @throws SQLException if it is not known whether the slot exists.
-    @Nullable Lsn position(Upstream server, Role role, int major, Statement replication, String slot)
+    @Nullable Lsn position(
+            Upstream server, Role role, int major, Statement replication, String slot)
             throws SQLException {
         if (major >= FIRST_WITH_READ_REPLICATION_SLOT) {
             try (ResultSet row = replication.executeQuery("READ_REPLICATION_SLOT " + slot)) {

@@ -129,7 +129,8 @@ public final class ReadApi {
     }
 
     private Answer health(HealthCheck check, Target target, HealthFacts health) {
-        HealthVerdict verdict = HealthRules.judge(check, HealthParameters.of(target.query()), health);
+        HealthVerdict verdict =
+                HealthRules.judge(check, HealthParameters.of(target.query()), health);
         return Answer.json(verdict.httpStatus(), bodies.of(status(health), verdict));
     }
 
@@ -141,8 +142,8 @@ public final class ReadApi {
 
     /// Whether this member is the cluster's first primary and is about to accept clients: during
     /// the bootstrap, or after any later start on timeline 1. Patroni writes the leader key only at
-    /// the end of a bootstrap, so scripts expect a primary as soon as they see the key. Tamada takes
-    /// the key before it starts the server.
+    /// the end of a bootstrap, so scripts expect a primary as soon as they see the key. Tamada
+    /// takes the key before it starts the server.
     private static boolean isFirstPrimaryOpening(HealthFacts health) {
         Snapshot snapshot = health.snapshot();
         if (!health.leads() || snapshot == null || health.standbyCluster()) {

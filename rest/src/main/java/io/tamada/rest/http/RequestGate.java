@@ -157,7 +157,10 @@ final class RequestGate extends ChannelDuplexHandler {
                 answerWhenReady(
                         context,
                         request,
-                        () -> api.isReadSince(demanded) || api.isLate(demanded) ? api.statusReadSince(demanded) : null);
+                        () ->
+                                api.isReadSince(demanded) || api.isLate(demanded)
+                                        ? api.statusReadSince(demanded)
+                                        : null);
                 return;
             }
             if (PRIMARY.equals(route.read())) {
@@ -227,8 +230,13 @@ final class RequestGate extends ChannelDuplexHandler {
             return;
         }
         Monotonic demanded = defer();
-        answerWhenReady(context, request,
-                () -> api.isLate(demanded) ? api.answer(PRIMARY, target) : api.primaryIfSettled(target));
+        answerWhenReady(
+                context,
+                request,
+                () ->
+                        api.isLate(demanded)
+                                ? api.answer(PRIMARY, target)
+                                : api.primaryIfSettled(target));
     }
 
     /// Polls until there is an answer, without blocking the event loop.
