@@ -12,11 +12,19 @@
 
   <modules>
     <module>core</module>
-    <module>tls</module>
+    <module>platform</module>
     <module>dcs</module>
     <module>rest</module>
     <module>haproxy-config</module>
     <module>postgres</module>
+    <module>config</module>
+    <module>node</module>
+    <module>command</module>
+    <module>features/api</module>
+    <module>features</module>
+    <module>features/pooler</module>
+    <module>features/observability</module>
+    <module>features/operations</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -61,7 +69,7 @@
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
-        <artifactId>tamada-tls</artifactId>
+        <artifactId>tamada-platform</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -82,6 +90,41 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-command</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-feature-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-pooler</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-observability</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-operations</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,23 +17,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- Protocol Buffers; only text is served. -->
-          <groupId>io.prometheus</groupId>
-          <artifactId>prometheus-metrics-exposition-formats</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>1.3.10</version>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-postgres</artifactId>
     </dependency>
@@ -50,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-tls</artifactId>
+      <artifactId>tamada-platform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
@@ -62,7 +45,34 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-haproxy-config</artifactId>
+      <artifactId>tamada-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-feature-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-pooler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-observability</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-feature-api</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
@@ -79,10 +89,6 @@
       <groupId>com.kohlschutter.junixsocket</groupId>
       <artifactId>junixsocket-core</artifactId>
       <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

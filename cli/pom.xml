@@ -41,6 +41,29 @@
       <artifactId>tamada-haproxy-config</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-platform</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-command</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-command</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
@@ -57,17 +80,8 @@
       <type>pom</type>
     </dependency>
     <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
-      <version>4.18</version>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

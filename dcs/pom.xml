@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-tls</artifactId>
+      <artifactId>tamada-platform</artifactId>
     </dependency>
     <dependency>
       <groupId>io.etcd</groupId>

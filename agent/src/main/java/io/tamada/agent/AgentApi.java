@@ -2,13 +2,14 @@ package io.tamada.agent;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.agent.log.AgentLog;
-import io.tamada.agent.monitoring.AgentMonitoring;
-import io.tamada.agent.run.NodeServices;
 import io.tamada.agent.run.ServerConfigCheck;
-import io.tamada.agent.run.SettingsMapping;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.Secrets;
+import io.tamada.features.observability.monitoring.AgentMonitoring;
+import io.tamada.node.NodeServices;
+import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.log.AgentLog;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
@@ -20,7 +21,6 @@ import io.tamada.rest.control.StartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
-import io.tamada.rest.peer.WebQuestions;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's REST API, put together.

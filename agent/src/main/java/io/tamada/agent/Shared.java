@@ -1,12 +1,10 @@
 package io.tamada.agent;
 
 import io.tamada.agent.fencing.Deadman;
-import io.tamada.agent.run.SettingsInForce;
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.run.SystemClock;
 import io.tamada.agent.run.Version;
-import io.tamada.agent.run.Waker;
-import io.tamada.agent.settings.AgentSettings;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.mapping.SettingsInForce;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.failsafe.FailsafeBoard;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.loop.Snapshot;
@@ -15,6 +13,8 @@ import io.tamada.core.order.Order;
 import io.tamada.core.order.OrderBoard;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.time.Monotonic;
+import io.tamada.platform.runtime.SystemClock;
+import io.tamada.platform.runtime.Waker;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.control.RestartSchedule;
 import java.time.Instant;

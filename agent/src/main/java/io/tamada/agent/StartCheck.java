@@ -2,8 +2,8 @@ package io.tamada.agent;
 
 import io.tamada.agent.run.NameCheck;
 import io.tamada.agent.run.Programs;
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.settings.AgentSettings;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.rest.peer.AddressProbe;
 import java.nio.file.Path;
 import java.time.Duration;

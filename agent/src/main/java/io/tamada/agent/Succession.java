@@ -1,12 +1,12 @@
 package io.tamada.agent;
 
-import io.tamada.agent.pooler.NodePoolers;
 import io.tamada.agent.run.StandInMark;
 import io.tamada.core.decision.Action;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.AgentRestart;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.features.pooler.NodePoolers;
+import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.health.HealthFacts;
 import java.io.IOException;

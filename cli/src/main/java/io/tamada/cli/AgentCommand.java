@@ -1,16 +1,16 @@
 package io.tamada.cli;
 
 import io.tamada.agent.Wiring;
-import io.tamada.agent.log.AgentLog;
-import io.tamada.agent.node.ConfiguredNode;
-import io.tamada.agent.run.DepartureFiles;
-import io.tamada.agent.run.UncaughtFailure;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.SettingsReader;
-import io.tamada.agent.settings.SettingsResult;
-import io.tamada.agent.settings.TamadaSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.postgres.os.Privileges;
+import io.tamada.command.ExitCodes;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.config.TamadaSettings;
+import io.tamada.node.ConfiguredNode;
+import io.tamada.node.DepartureFiles;
+import io.tamada.platform.log.AgentLog;
+import io.tamada.platform.os.Privileges;
+import io.tamada.platform.runtime.UncaughtFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -82,7 +82,7 @@ final class AgentCommand implements Callable<Integer> {
             TamadaSettings.Node node = settings.tamada().node();
             return node == null
                     ? Wiring.run(settings, file, null)
-                    : ConfiguredNode.run(settings, node, file);
+                    : ConfiguredNode.run(settings, node, file, Wiring::run);
         } catch (IOException e) {
             System.err.println(
                     "log.dir: found "

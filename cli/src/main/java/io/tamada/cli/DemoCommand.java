@@ -1,7 +1,7 @@
 package io.tamada.cli;
 
-import io.tamada.agent.demo.Demo;
-import io.tamada.cli.common.TimeOption;
+import io.tamada.cli.demo.Demo;
+import io.tamada.command.TimeOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -1,6 +1,7 @@
 package io.tamada.cli;
 
-import io.tamada.agent.node.NodeProcess;
+import io.tamada.agent.Wiring;
+import io.tamada.node.NodeProcess;
 import java.nio.file.Path;
 
 /// The entry point.
@@ -25,7 +26,7 @@ public final class Main {
             return AgentCommand.run(Path.of(arguments[1]));
         }
         if (arguments.length == 1 && arguments[0].equals("node")) {
-            return NodeProcess.run(System.getenv());
+            return NodeProcess.run(System.getenv(), Wiring::run);
         }
         if (arguments.length == 1 && arguments[0].equals("help-pages")) {
             System.out.print(CommandLines.helpPages());

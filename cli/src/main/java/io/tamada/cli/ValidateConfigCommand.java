@@ -1,7 +1,7 @@
 package io.tamada.cli;
 
-import io.tamada.agent.settings.SettingsResult;
-import io.tamada.cli.common.ExitCodes;
+import io.tamada.command.ExitCodes;
+import io.tamada.config.SettingsResult;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

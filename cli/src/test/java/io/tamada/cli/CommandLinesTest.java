@@ -3,7 +3,7 @@ package io.tamada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.cli.change.ReinitCommand;
-import io.tamada.cli.common.MemberApi;
+import io.tamada.command.MemberApi;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

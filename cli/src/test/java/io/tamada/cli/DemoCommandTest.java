@@ -2,7 +2,7 @@ package io.tamada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.common.TimeOption;
+import io.tamada.command.TimeOption;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,9 @@ package io.tamada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.MemberApi;
+import io.tamada.command.MemberApi;
+import io.tamada.command.Sights;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;

@@ -9,7 +9,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.os.PosixClock;
+import io.tamada.platform.os.PosixClock;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.tamada.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.ControlFile;
-import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.os.PosixClock;
+import io.tamada.platform.os.PosixClock;
 import io.tamada.postgres.settings.PostgresSettings.LocalAccess;
 import io.tamada.postgres.settings.PostgresSettings.Role;
 import io.tamada.postgres.settings.PostgresSettings.Roles;

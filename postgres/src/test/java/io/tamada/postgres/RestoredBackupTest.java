@@ -12,7 +12,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import io.tamada.postgres.os.PosixKill;
+import io.tamada.platform.os.PosixKill;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

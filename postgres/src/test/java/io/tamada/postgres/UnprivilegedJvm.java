@@ -2,7 +2,7 @@ package io.tamada.postgres;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.tamada.rest;
 
+import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.control.ControlApi;
 import io.tamada.rest.http.ConnectionLimits;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.HttpServer;
 import io.tamada.rest.http.ReadApi;
-import io.tamada.tls.TlsFileException;
 import java.net.BindException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

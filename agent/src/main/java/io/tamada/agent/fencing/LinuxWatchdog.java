@@ -7,7 +7,7 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.os.WatchdogDevice;
+import io.tamada.platform.os.WatchdogDevice;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

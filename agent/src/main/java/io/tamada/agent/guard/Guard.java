@@ -9,7 +9,7 @@ import io.tamada.core.fencing.FencingStatus.Mode;
 import io.tamada.core.fencing.FencingStatus.Rung;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.os.PosixKill;
+import io.tamada.platform.os.PosixKill;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;

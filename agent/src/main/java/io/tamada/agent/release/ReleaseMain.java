@@ -1,11 +1,11 @@
 package io.tamada.agent.release;
 
 import io.tamada.agent.guard.Guard;
-import io.tamada.agent.journal.LeaderTerms;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.DeadLeader;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.observability.journal.LeaderTerms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.tamada.agent.release;
 
-import io.tamada.agent.companion.CompanionEnvironment;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.loop.GuardRelease;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.supervision.SupervisedEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ public final class ReleaseWatch implements AutoCloseable {
         command.addAll(List.of(ReleaseMain.class.getName(), guardDirectory.toString()));
         ProcessBuilder builder =
                 new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
-        CompanionEnvironment.replace(builder.environment());
+        SupervisedEnvironment.replace(builder.environment());
         builder.environment().put("LC_ALL", "C.UTF-8");
         builder.environment().put(ReleaseOrder.VARIABLE, watched.order().json());
         return builder.start();

@@ -1,7 +1,5 @@
 package io.tamada.agent.run;
 
-import io.tamada.agent.journal.Event;
-import io.tamada.agent.journal.Journal;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decision;
@@ -11,6 +9,8 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.observability.journal.Event;
+import io.tamada.features.observability.journal.Journal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;

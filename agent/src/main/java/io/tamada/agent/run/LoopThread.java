@@ -2,6 +2,7 @@ package io.tamada.agent.run;
 
 import io.tamada.core.decision.Action;
 import io.tamada.core.loop.HaLoop;
+import io.tamada.platform.runtime.Waker;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

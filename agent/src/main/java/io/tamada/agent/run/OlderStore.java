@@ -1,12 +1,13 @@
 package io.tamada.agent.run;
 
-import io.tamada.agent.settings.AgentSettings;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.EtcdSettings;
+import io.tamada.platform.http.PeerTls;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.rest.peer.OlderEtcdProbe;
-import io.tamada.rest.peer.PeerTls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

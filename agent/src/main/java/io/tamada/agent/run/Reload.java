@@ -1,10 +1,10 @@
 package io.tamada.agent.run;
 
-import io.tamada.agent.log.AgentLog;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.SettingsChange;
-import io.tamada.agent.settings.SettingsReader;
-import io.tamada.agent.settings.SettingsResult;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsChange;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.platform.log.AgentLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;

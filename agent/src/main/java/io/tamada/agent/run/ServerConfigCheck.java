@@ -1,7 +1,8 @@
 package io.tamada.agent.run;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.UnknownKeys;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.UnknownKeys;
+import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
 import io.tamada.core.cluster.RemoteSource;

@@ -1,6 +1,6 @@
 package io.tamada.agent.run;
 
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

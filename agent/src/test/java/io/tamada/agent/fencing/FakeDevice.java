@@ -1,6 +1,6 @@
 package io.tamada.agent.fencing;
 
-import io.tamada.postgres.os.WatchdogDevice;
+import io.tamada.platform.os.WatchdogDevice;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

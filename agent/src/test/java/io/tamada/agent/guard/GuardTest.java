@@ -6,10 +6,10 @@ import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.time.Monotonic;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestNode;
 import io.tamada.postgres.Unprivileged;
-import io.tamada.postgres.files.DurableFiles;
-import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.server.InstanceProcesses;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -353,7 +353,7 @@ class GuardTest {
                         processes::directory,
                         processes::whyUnseen,
                         FencingStatus.Mode.REQUIRED,
-                        new io.tamada.postgres.os.PosixClock(),
+                        new io.tamada.platform.os.PosixClock(),
                         _ -> {})) {
             Files.createDirectory(
                     root.resolve("guard"),
@@ -410,7 +410,7 @@ class GuardTest {
                                 () -> node.control.processes().directory(),
                                 () -> node.control.processes().whyUnseen(),
                                 FencingStatus.Mode.REQUIRED,
-                                new io.tamada.postgres.os.PosixClock(),
+                                new io.tamada.platform.os.PosixClock(),
                                 _ -> {})) {
             agent.start();
             assertThat(agent.arm(new Monotonic(0), new Monotonic(0))).contains("no program");

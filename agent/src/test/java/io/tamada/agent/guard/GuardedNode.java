@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.time.Monotonic;
+import io.tamada.platform.os.PosixClock;
+import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestNode;
-import io.tamada.postgres.os.PosixClock;
-import io.tamada.postgres.os.PosixKill;
 import io.tamada.postgres.server.InstanceProcesses;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.tamada.agent.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tamada.postgres.files.DurableFiles;
-import io.tamada.postgres.os.PosixKill;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.PosixKill;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,12 +2,12 @@ package io.tamada.agent.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.agent.journal.Journal;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.observability.journal.Journal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

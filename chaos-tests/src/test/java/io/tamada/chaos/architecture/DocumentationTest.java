@@ -59,7 +59,7 @@ class DocumentationTest {
     @Test
     void everyModuleIsOnTheMapOfTheCode() throws IOException {
         Pattern module = Pattern.compile("<module>([^<]+)");
-        assertThat(found(Pattern.compile("(?m)^\\| `([a-z-]+)` \\|"), map(), 1))
+        assertThat(found(Pattern.compile("(?m)^\\| `([a-z/-]+)` \\|"), map(), 1))
                 .containsExactlyInAnyOrderElementsOf(
                         found(module, Files.readString(ROOT.resolve("pom.xml")), 1));
     }

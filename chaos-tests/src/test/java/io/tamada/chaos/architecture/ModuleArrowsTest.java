@@ -18,12 +18,28 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// One way, no cycles: `core` and `tls` see nobody; `dcs`, `rest`, `haproxy` and `postgres` see
-/// them; `agent` sees these, `cli` all. Each library has its place, so that replacing it changes
-/// one place.
+/// Checks that the modules depend on each other in one direction only, and that each library is
+/// used in one place, so that replacing the library changes only that place.
 class ModuleArrowsTest {
+
+    /// The root packages of the modules. A module may depend only on those that precede it.
+    private static final List<String> MODULES =
+            List.of(
+                    "core",
+                    "platform",
+                    "dcs",
+                    "rest",
+                    "haproxy",
+                    "postgres",
+                    "config",
+                    "node",
+                    "command",
+                    "features",
+                    "agent",
+                    "cli");
 
     private static final JavaClasses ALL = imported();
 
@@ -32,20 +48,12 @@ class ModuleArrowsTest {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages(
-                        "io.tamada.core",
-                        "io.tamada.tls",
-                        "io.tamada.dcs",
-                        "io.tamada.rest",
-                        "io.tamada.haproxy",
-                        "io.tamada.postgres",
-                        "io.tamada.agent",
-                        "io.tamada.cli");
+                .importPackages(MODULES.stream().map("io.tamada."::concat).toList());
     }
 
     /// A rule over classes that were not found would hold for ever.
     @ParameterizedTest
-    @ValueSource(strings = {"core", "tls", "dcs", "rest", "haproxy", "postgres", "agent", "cli"})
+    @FieldSource("MODULES")
     void everyModuleIsLookedAt(String module) {
         long found =
                 ALL.stream()
@@ -72,10 +80,11 @@ class ModuleArrowsTest {
     void theCertificatesSeeNoOtherModuleAndNoLibrary() {
         noClasses()
                 .that()
-                .resideInAPackage("io.tamada.tls..")
+                .resideInAPackage("io.tamada.platform.tls..")
                 .should()
                 .dependOnClassesThat()
-                .resideOutsideOfPackages("io.tamada.tls..", "java..", "javax..", "org.jspecify..")
+                .resideOutsideOfPackages(
+                        "io.tamada.platform.tls..", "java..", "javax..", "org.jspecify..")
                 .check(ALL);
     }
 
@@ -98,14 +107,35 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void modulesHaveNoCycles() {
-        slices().matching("io.tamada.(*)..").should().beFreeOfCycles().check(ALL);
+    void noModuleDependsOnALaterOne() {
+        for (int i = 0; i < MODULES.size() - 1; i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.tamada." + MODULES.get(i) + "..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            MODULES.stream()
+                                    .skip(i + 1L)
+                                    .map(later -> "io.tamada." + later + "..")
+                                    .toArray(String[]::new))
+                    .check(ALL);
+        }
     }
 
     /// Each package of these modules sees only those below it; the one on top counts, too.
     @ParameterizedTest
-    @ValueSource(strings = {"io.tamada.postgres", "io.tamada.cli"})
-    void theRoomsOfAModuleHaveNoCycles(String module) {
+    @ValueSource(
+            strings = {
+                "io.tamada.platform",
+                "io.tamada.postgres",
+                "io.tamada.config",
+                "io.tamada.node",
+                "io.tamada.features",
+                "io.tamada.agent",
+                "io.tamada.cli"
+            })
+    void thePackagesOfAModuleHaveNoCycles(String module) {
         slices().assignedFrom(new PackagesOf(module)).should().beFreeOfCycles().check(ALL);
     }
 
@@ -115,8 +145,10 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void onlyRestAndTheWiringSeeMicronaut() {
-        onlyIn(List.of("io.tamada.rest..", "io.tamada.agent.run.."), "io.micronaut..");
+    void onlyRestFeaturesAndTheWiringSeeMicronaut() {
+        onlyIn(
+                List.of("io.tamada.rest..", "io.tamada.features..", "io.tamada.agent.run.."),
+                "io.micronaut..");
     }
 
     @Test
@@ -134,7 +166,7 @@ class ModuleArrowsTest {
     @Test
     void onlyPostgresControlAndTheDemoSpeakSql() {
         onlyIn(
-                List.of("io.tamada.postgres..", "io.tamada.agent.demo.."),
+                List.of("io.tamada.postgres..", "io.tamada.cli.demo.."),
                 "java.sql..",
                 "javax.sql..",
                 "org.postgresql..");
@@ -142,17 +174,19 @@ class ModuleArrowsTest {
 
     @Test
     void onlyTheSettingsReadYaml() {
-        onlyIn(List.of("io.tamada.agent.settings.."), "org.snakeyaml..", "org.yaml..");
+        onlyIn(List.of("io.tamada.config.."), "org.snakeyaml..", "org.yaml..");
     }
 
     @Test
     void onlyCommandsSeeTheCommandLineLibrary() {
-        onlyIn(List.of("io.tamada.cli.."), "picocli..");
+        onlyIn(
+                List.of("io.tamada.command..", "io.tamada.features..", "io.tamada.cli.."),
+                "picocli..");
     }
 
     @Test
     void foreignFunctionsAreCalledInOnePlace() {
-        onlyIn(List.of("io.tamada.postgres.os.."), "java.lang.foreign..");
+        onlyIn(List.of("io.tamada.platform.os.."), "java.lang.foreign..");
     }
 
     @Test
@@ -164,9 +198,10 @@ class ModuleArrowsTest {
                         "io.tamada.agent.guard..",
                         "io.tamada.agent.release..",
                         "io.tamada.cli.editor..",
-                        "io.tamada.agent.etcd..",
-                        "io.tamada.agent.companion..",
-                        "io.tamada.agent.demo..")
+                        "io.tamada.node.etcd..",
+                        "io.tamada.platform.process..",
+                        "io.tamada.platform.supervision..",
+                        "io.tamada.cli.demo..")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(ProcessBuilder.class)

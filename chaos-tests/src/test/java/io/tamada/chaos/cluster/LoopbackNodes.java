@@ -1,7 +1,7 @@
 package io.tamada.chaos.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

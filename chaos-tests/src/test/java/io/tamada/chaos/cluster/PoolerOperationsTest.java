@@ -3,8 +3,8 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.agent.pooler.PgBouncerRelease;
 import io.tamada.chaos.Thorough;
+import io.tamada.features.pooler.PgBouncerRelease;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.tamada.chaos.cluster;
 
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

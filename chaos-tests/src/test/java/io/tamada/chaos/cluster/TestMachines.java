@@ -2,7 +2,7 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

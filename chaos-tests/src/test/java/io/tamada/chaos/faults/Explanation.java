@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
-import io.tamada.agent.incident.Cause;
-import io.tamada.agent.journal.Event;
+import io.tamada.features.observability.incident.Cause;
+import io.tamada.features.observability.journal.Event;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;

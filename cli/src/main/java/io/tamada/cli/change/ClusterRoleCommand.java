@@ -1,9 +1,9 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.Moment;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.MemberApi;
+import io.tamada.command.Moment;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;

@@ -2,10 +2,10 @@ package io.tamada.cli.change;
 
 import io.tamada.agent.run.Programs;
 import io.tamada.agent.run.ServerConfigCheck;
-import io.tamada.agent.run.SettingsAsWritten;
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.UnknownKeys;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.UnknownKeys;
+import io.tamada.config.mapping.SettingsAsWritten;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.PostgresSettings;

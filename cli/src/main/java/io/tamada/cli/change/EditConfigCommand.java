@@ -1,13 +1,13 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.Dialogue;
-import io.tamada.cli.common.Operator;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.UnifiedDiff;
 import io.tamada.cli.editor.Editor;
+import io.tamada.command.Dialogue;
+import io.tamada.command.Operator;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.UnifiedDiff;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore.StoredConfig;

@@ -1,10 +1,10 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.Moment;
-import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.cli.node.VoteSettling;
+import io.tamada.command.MemberApi;
+import io.tamada.command.Moment;
+import io.tamada.command.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;

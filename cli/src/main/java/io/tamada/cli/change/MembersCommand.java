@@ -1,7 +1,7 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.common.RoleChoice;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.RoleChoice;
+import io.tamada.command.StoreOptions;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;

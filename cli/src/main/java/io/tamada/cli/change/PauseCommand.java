@@ -1,10 +1,10 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.Moment;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.MemberApi;
+import io.tamada.command.Moment;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.PauseNote;

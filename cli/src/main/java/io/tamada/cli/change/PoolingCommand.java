@@ -1,15 +1,15 @@
 package io.tamada.cli.change;
 
-import io.tamada.agent.pooler.PoolStatus;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.Format;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.MemberPooler;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.Format;
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.features.pooler.MemberPooler;
+import io.tamada.features.pooler.PoolStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.RoleChoice;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.MemberApi;
+import io.tamada.command.RoleChoice;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.tamada.cli.change;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.FormatOption;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.view.MemberRows;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.FormatOption;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import java.time.Duration;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.Moment;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.MemberApi;
+import io.tamada.command.Moment;
+import io.tamada.command.StoreOptions;
 import io.tamada.core.member.Member;
 import java.time.ZoneId;
 import java.util.ArrayList;

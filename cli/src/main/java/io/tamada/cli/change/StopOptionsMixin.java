@@ -1,6 +1,6 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.common.TimeOption;
+import io.tamada.command.TimeOption;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
 import io.tamada.rest.control.RequestOptions;

@@ -1,10 +1,10 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.run.SettingsAsWritten;
-import io.tamada.agent.settings.UnknownKeys;
-import io.tamada.cli.common.PatroniMember;
 import io.tamada.cli.view.AbsentMembers;
+import io.tamada.command.PatroniMember;
+import io.tamada.config.UnknownKeys;
+import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;

@@ -1,6 +1,6 @@
 package io.tamada.cli.doctor;
 
-import io.tamada.cli.common.MemberPooler;
+import io.tamada.features.pooler.MemberPooler;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Path;
 import java.util.List;

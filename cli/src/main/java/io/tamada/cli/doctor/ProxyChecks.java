@@ -1,9 +1,9 @@
 package io.tamada.cli.doctor;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.haproxy.ProxyCoverage;
 import io.tamada.cli.haproxy.ProxySurvey;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.tamada.cli.doctor;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.rest.peer.PeerTls;
+import io.tamada.platform.http.PeerTls;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

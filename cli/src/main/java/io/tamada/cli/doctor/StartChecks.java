@@ -1,6 +1,6 @@
 package io.tamada.cli.doctor;
 
-import io.tamada.cli.common.MemberApi;
+import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
 import io.tamada.rest.control.StartCheck;
 import java.util.List;

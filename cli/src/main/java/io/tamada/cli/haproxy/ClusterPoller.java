@@ -1,7 +1,7 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.agent.cluster.ClusterDocument;
-import io.tamada.agent.cluster.ClusterSource;
+import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ClusterSource;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

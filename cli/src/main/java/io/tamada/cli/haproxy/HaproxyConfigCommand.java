@@ -1,8 +1,8 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.agent.cluster.ClusterDocument;
-import io.tamada.agent.cluster.ClusterSource;
-import io.tamada.agent.settings.TextFile;
+import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ClusterSource;
+import io.tamada.config.TextFile;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.ProxyMember;

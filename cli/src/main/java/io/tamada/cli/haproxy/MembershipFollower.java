@@ -1,8 +1,8 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.agent.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ClusterDocument;
 import io.tamada.haproxy.ProxyMember;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.agent.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ClusterDocument;
 import io.tamada.haproxy.ProxyMember;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.tamada.cli.haproxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import java.net.InetAddress;

@@ -1,14 +1,14 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.agent.settings.TextFile;
+import io.tamada.config.TextFile;
 import io.tamada.haproxy.HaproxyFile;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySlots;
 import io.tamada.haproxy.Reconciliation;
-import io.tamada.postgres.files.DurableFiles;
-import io.tamada.postgres.os.FileFailure;
-import io.tamada.postgres.program.ShortCommand;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.process.ShortCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

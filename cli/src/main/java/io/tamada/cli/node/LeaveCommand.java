@@ -1,8 +1,8 @@
 package io.tamada.cli.node;
 
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

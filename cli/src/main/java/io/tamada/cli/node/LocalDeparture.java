@@ -1,13 +1,13 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.node.NodeVolume;
-import io.tamada.agent.run.OperatorRequest;
 import io.tamada.agent.run.SoleAgent;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.cli.common.Systemctl;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.Systemctl;
+import io.tamada.config.AgentSettings;
+import io.tamada.node.NodeVolume;
+import io.tamada.node.OperatorRequest;
+import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Path;

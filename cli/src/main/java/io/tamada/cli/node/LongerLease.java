@@ -1,10 +1,10 @@
 package io.tamada.cli.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.Operator;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.Operator;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.lease.LeaseTiming;

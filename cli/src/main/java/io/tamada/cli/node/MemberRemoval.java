@@ -1,16 +1,16 @@
 package io.tamada.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.cli.common.Watch;
 import io.tamada.cli.view.ClusterEvents;
 import io.tamada.cli.view.EtcdMembershipReader;
 import io.tamada.cli.view.LeaderHistory;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;

@@ -1,6 +1,7 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.node.NodeProcess;
+import io.tamada.agent.Wiring;
+import io.tamada.node.NodeProcess;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -21,6 +22,6 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return NodeProcess.run(System.getenv());
+        return NodeProcess.run(System.getenv(), Wiring::run);
     }
 }

@@ -1,9 +1,9 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.node.NodeVolume;
-import io.tamada.agent.run.OperatorRequest;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.command.StoreOptions;
+import io.tamada.node.NodeVolume;
+import io.tamada.node.OperatorRequest;
+import io.tamada.platform.os.FileFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

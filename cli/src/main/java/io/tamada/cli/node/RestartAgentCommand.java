@@ -1,15 +1,15 @@
 package io.tamada.cli.node;
 
 import io.tamada.agent.run.SoleAgent;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.cli.common.Systemctl;
-import io.tamada.postgres.os.FileFailure;
-import io.tamada.postgres.os.Privileges;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.Systemctl;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.StoreSettings;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.Privileges;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.Watch;
 import io.tamada.cli.view.EtcdMembershipReader;
 import io.tamada.cli.view.EtcdVotes;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.port.ControlStore;

@@ -1,7 +1,7 @@
 package io.tamada.cli.query;
 
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

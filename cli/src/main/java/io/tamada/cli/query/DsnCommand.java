@@ -1,9 +1,9 @@
 package io.tamada.cli.query;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.RoleChoice;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.RoleChoice;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import org.jspecify.annotations.Nullable;

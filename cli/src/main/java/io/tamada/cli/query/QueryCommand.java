@@ -1,11 +1,11 @@
 package io.tamada.cli.query;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.Format;
-import io.tamada.cli.common.OperatorCommand;
-import io.tamada.cli.common.RoleChoice;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.Format;
+import io.tamada.command.OperatorCommand;
+import io.tamada.command.RoleChoice;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.MemberQuery;

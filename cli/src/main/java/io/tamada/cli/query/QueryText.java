@@ -1,6 +1,6 @@
 package io.tamada.cli.query;
 
-import io.tamada.cli.common.Format;
+import io.tamada.command.Format;
 import io.tamada.postgres.MemberQuery.Answer.Rows;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tamada.cli.report;
 
-import io.tamada.agent.events.ClusterEvent;
-import io.tamada.agent.events.EventLog;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventLog;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.RestSettings;
-import io.tamada.agent.settings.Secret;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.RestSettings;
+import io.tamada.config.Secret;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.etcd.ClusterSecret;
-import io.tamada.agent.etcd.NodeCertificates;
-import io.tamada.agent.settings.Secret;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.Secret;
+import io.tamada.node.etcd.ClusterSecret;
+import io.tamada.node.etcd.NodeCertificates;
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

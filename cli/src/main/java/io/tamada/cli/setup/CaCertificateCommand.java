@@ -1,14 +1,14 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.agent.settings.Secret;
-import io.tamada.agent.settings.TamadaSettings;
-import io.tamada.cli.common.Dialogue;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.command.Dialogue;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.Secret;
+import io.tamada.config.TamadaSettings;
+import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

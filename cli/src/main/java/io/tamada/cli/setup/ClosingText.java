@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.NewCluster;
-import io.tamada.cli.common.ShellWord;
+import io.tamada.command.ShellWord;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NewCluster;
 import io.tamada.core.net.HostPort;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,15 +1,15 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.SettingsReader;
-import io.tamada.agent.settings.SettingsResult;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.fencing.FencingStatus.Mode;
 import io.tamada.core.member.Member;
-import io.tamada.postgres.os.FileFailure;
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

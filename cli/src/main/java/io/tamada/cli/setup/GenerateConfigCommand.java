@@ -1,11 +1,11 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.SettingsReader;
-import io.tamada.agent.settings.SettingsResult;
-import io.tamada.agent.settings.YamlDocument;
-import io.tamada.cli.common.OperatorCommand;
-import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.query.ConnectionWords;
+import io.tamada.command.OperatorCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.config.YamlDocument;
 import io.tamada.postgres.RunningServer;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.YamlText;
+import io.tamada.config.YamlText;
 import io.tamada.postgres.RunningServer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.AgentSettings;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

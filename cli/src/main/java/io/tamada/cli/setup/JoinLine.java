@@ -1,15 +1,15 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.node.LastKnownConfig;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.Etcd3Settings;
-import io.tamada.agent.settings.NewCluster;
-import io.tamada.agent.settings.PoolerSettings;
-import io.tamada.agent.settings.Secret;
-import io.tamada.agent.settings.TamadaSettings;
-import io.tamada.cli.common.ShellWord;
+import io.tamada.command.ShellWord;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.Etcd3Settings;
+import io.tamada.config.NewCluster;
+import io.tamada.config.PoolerSettings;
+import io.tamada.config.Secret;
+import io.tamada.config.TamadaSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
+import io.tamada.node.LastKnownConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

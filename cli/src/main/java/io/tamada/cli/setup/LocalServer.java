@@ -1,14 +1,14 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.Secret;
-import io.tamada.cli.common.DistributionServers;
-import io.tamada.cli.common.Systemctl;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.DistributionServers;
+import io.tamada.command.Systemctl;
+import io.tamada.command.Watch;
+import io.tamada.config.Secret;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.os.UnixUser;
+import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.files.PostmasterPid;
-import io.tamada.postgres.os.PosixKill;
-import io.tamada.postgres.os.UnixUser;
-import io.tamada.postgres.program.ShortCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

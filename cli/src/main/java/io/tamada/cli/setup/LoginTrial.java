@@ -1,17 +1,17 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.agent.settings.Secret;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.Operator;
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.Operator;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.http.WebQuestions;
 import io.tamada.postgres.MemberQuery;
 import io.tamada.postgres.RemoteLogin;
 import io.tamada.postgres.RemoteLogin.Result;
 import io.tamada.rest.RestSettings;
-import io.tamada.rest.peer.WebQuestions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.etcd.EtcdProgram;
-import io.tamada.agent.pooler.PgBouncerRelease;
 import io.tamada.agent.run.Programs;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.features.pooler.PgBouncerRelease;
+import io.tamada.node.etcd.EtcdProgram;
+import io.tamada.platform.os.UnixUser;
+import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
-import io.tamada.postgres.os.UnixUser;
-import io.tamada.postgres.program.ShortCommand;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.rest.PoolerApi;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.StoreOptions.Failure;
 import io.tamada.core.net.HostPort;
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,12 +1,12 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.cli.common.DistributionServers;
-import io.tamada.cli.common.ShellWord;
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.DistributionServers;
+import io.tamada.command.ShellWord;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.NodeDirectory;
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.RunningServer;
-import io.tamada.postgres.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,9 +1,9 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.NewCluster;
-import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.agent.settings.PoolerSettings;
-import io.tamada.agent.settings.Secret;
+import io.tamada.config.NewCluster;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.PoolerSettings;
+import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.TlsNames;
 import io.tamada.postgres.RunningServer;

@@ -1,12 +1,12 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.SettingsReader;
-import io.tamada.agent.settings.SettingsResult;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.agent.settings.YamlDocument;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.config.StoreSettings;
+import io.tamada.config.YamlDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

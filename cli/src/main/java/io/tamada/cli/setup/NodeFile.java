@@ -1,9 +1,9 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.postgres.os.FileFailure;
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.tamada.cli.setup;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
-import io.tamada.agent.settings.NewCluster;
-import io.tamada.agent.settings.NodeDirectory;
-import io.tamada.agent.settings.Secret;
+import io.tamada.config.NewCluster;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import java.nio.file.Path;

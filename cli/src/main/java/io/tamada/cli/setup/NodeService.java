@@ -1,9 +1,9 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.ShellWord;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Systemctl;
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.command.ShellWord;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Systemctl;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.StoreOptions.Failure;
 import java.util.function.Consumer;
 
 /// Receives problems that keep a node from starting now, but that the operator can fix outside its

@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.postgres.os.UnixUser;
-import io.tamada.postgres.program.ShortCommand;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.platform.os.UnixUser;
+import io.tamada.platform.process.ShortCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

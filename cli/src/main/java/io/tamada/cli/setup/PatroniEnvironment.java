@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.postgres.program.CleanEnvironment;
+import io.tamada.platform.process.CleanEnvironment;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

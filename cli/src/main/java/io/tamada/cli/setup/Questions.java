@@ -1,15 +1,15 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.etcd.ClusterSecret;
-import io.tamada.agent.node.OwnHost;
-import io.tamada.agent.settings.NewCluster;
-import io.tamada.agent.settings.Secret;
-import io.tamada.cli.common.Dialogue;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.StoreOptions.Failure;
+import io.tamada.command.Dialogue;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.NewCluster;
+import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.TlsNames;
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.node.OwnHost;
+import io.tamada.node.etcd.ClusterSecret;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;

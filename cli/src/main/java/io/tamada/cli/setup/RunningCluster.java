@@ -1,18 +1,18 @@
 package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.common.ShellWord;
-import io.tamada.cli.common.StoreOptions.Failure;
 import io.tamada.cli.doctor.ServedCertificate;
+import io.tamada.command.ShellWord;
+import io.tamada.command.StoreOptions.Failure;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.tls.PemFiles;
+import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.control.Body;
-import io.tamada.rest.peer.PeerTls;
-import io.tamada.rest.peer.WebQuestions;
-import io.tamada.tls.PemFiles;
-import io.tamada.tls.TlsFileException;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.Dialogue;
-import io.tamada.cli.common.OperatorCommand;
-import io.tamada.cli.common.ShellWord;
-import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.cli.node.VoteSettling;
-import io.tamada.postgres.os.FileFailure;
+import io.tamada.command.Dialogue;
+import io.tamada.command.OperatorCommand;
+import io.tamada.command.ShellWord;
+import io.tamada.command.StoreOptions;
+import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.settings.NewCluster;
-import io.tamada.agent.settings.PoolerSettings;
+import io.tamada.config.NewCluster;
+import io.tamada.config.PoolerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.platform.os.UnixUser;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.common.Systemctl;
+import io.tamada.command.Systemctl;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.tamada.agent.journal.Event;
+import io.tamada.features.observability.journal.Event;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SortedSet;

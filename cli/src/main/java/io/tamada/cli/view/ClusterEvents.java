@@ -1,12 +1,12 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.events.ClusterEvent;
-import io.tamada.agent.events.EventLog;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
 import io.tamada.dcs.PatroniControlStore;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

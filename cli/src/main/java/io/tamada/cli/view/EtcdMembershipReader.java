@@ -1,8 +1,7 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.run.SystemClock;
-import io.tamada.agent.settings.StoreSettings;
+import io.tamada.config.StoreSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeRecord;
@@ -12,6 +11,7 @@ import io.tamada.core.port.EtcdCluster.Reply;
 import io.tamada.core.port.EtcdCluster.Status;
 import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.platform.runtime.SystemClock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

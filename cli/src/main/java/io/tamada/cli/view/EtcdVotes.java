@@ -1,6 +1,6 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.settings.StoreSettings;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.EtcdMembership;

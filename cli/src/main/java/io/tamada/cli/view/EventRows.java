@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.cli.common.Format;
+import io.tamada.command.Format;
 import io.tamada.core.cluster.LeaderTerm;
 import java.time.DateTimeException;
 import java.time.Instant;

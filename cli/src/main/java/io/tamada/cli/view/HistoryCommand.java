@@ -1,9 +1,9 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.FormatOption;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.FormatOption;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.ArrayList;
 import java.util.List;

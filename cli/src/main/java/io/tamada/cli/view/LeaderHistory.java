@@ -1,7 +1,7 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.TermCauses;
 import java.time.Duration;

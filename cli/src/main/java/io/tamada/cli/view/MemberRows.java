@@ -1,9 +1,9 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.cli.common.Format;
-import io.tamada.cli.common.StoreOptions;
 import io.tamada.cli.query.DsnCommand;
+import io.tamada.command.Format;
+import io.tamada.command.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;

@@ -1,10 +1,10 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.run.SettingsMapping;
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.cli.common.MajorityAdvice;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.MajorityAdvice;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;

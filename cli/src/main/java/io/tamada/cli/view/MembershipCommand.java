@@ -1,13 +1,13 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.MajorityAdvice;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.TextTable;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.MajorityAdvice;
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.TextTable;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipRule;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.tamada.cli.view;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.agent.settings.YamlText;
-import io.tamada.cli.common.ExitCodes;
-import io.tamada.cli.common.Format;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.Format;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
+import io.tamada.config.YamlText;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.dcs.codec.ConfigHistory;

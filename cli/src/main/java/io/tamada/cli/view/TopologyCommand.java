@@ -1,10 +1,10 @@
 package io.tamada.cli.view;
 
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.Format;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.Format;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

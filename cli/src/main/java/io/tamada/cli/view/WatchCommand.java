@@ -1,16 +1,16 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.events.ClusterEvent;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.Dialogue;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
-import io.tamada.cli.common.StoreOptions.Failure;
-import io.tamada.cli.common.Watch;
+import io.tamada.command.Dialogue;
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.rest.control.Body;
 import java.time.Duration;
 import java.util.LinkedHashMap;

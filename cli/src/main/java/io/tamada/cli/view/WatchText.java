@@ -1,8 +1,8 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.events.ClusterEvent;
-import io.tamada.cli.common.TextTable;
+import io.tamada.command.TextTable;
+import io.tamada.features.observability.events.ClusterEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,17 +1,17 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.journal.Journal;
-import io.tamada.agent.settings.StoreSettings;
-import io.tamada.cli.common.MemberApi;
-import io.tamada.cli.common.PatroniMember;
-import io.tamada.cli.common.StoreCommand;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.MemberApi;
+import io.tamada.command.PatroniMember;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipRule;
+import io.tamada.features.observability.journal.Journal;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.common.Moment;
-import io.tamada.cli.common.PatroniMember;
+import io.tamada.command.Moment;
+import io.tamada.command.PatroniMember;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.cli.common.StoreOptions;
+import io.tamada.command.StoreOptions;
 import io.tamada.rest.control.Body;
 import java.util.List;
 import java.util.Objects;

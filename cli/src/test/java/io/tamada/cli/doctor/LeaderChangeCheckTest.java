@@ -2,7 +2,7 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.Sights;
+import io.tamada.command.Sights;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.LeaderChange;

@@ -2,10 +2,10 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.agent.pooler.PoolStatus;
-import io.tamada.cli.common.MemberPooler;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.pooler.MemberPooler;
+import io.tamada.features.pooler.PoolStatus;
 import io.tamada.rest.PoolerApi;
 import java.nio.file.Path;
 import java.util.List;

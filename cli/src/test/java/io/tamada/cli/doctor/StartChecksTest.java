@@ -2,7 +2,7 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.common.MemberApi.Answer;
+import io.tamada.command.MemberApi.Answer;
 import org.junit.jupiter.api.Test;
 
 class StartChecksTest {

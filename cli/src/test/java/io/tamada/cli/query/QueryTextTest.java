@@ -2,7 +2,7 @@ package io.tamada.cli.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.common.Format;
+import io.tamada.command.Format;
 import io.tamada.postgres.MemberQuery;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.SettingsReader;
-import io.tamada.agent.settings.SettingsResult;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
 import io.tamada.postgres.RunningServer;
 import java.nio.file.Files;
 import java.nio.file.Path;

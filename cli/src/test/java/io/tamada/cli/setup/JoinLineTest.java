@@ -2,11 +2,11 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.agent.settings.AgentSettings;
-import io.tamada.agent.settings.Secret;
 import io.tamada.cli.CommandLines;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;
-import io.tamada.postgres.program.ShortCommand;
+import io.tamada.platform.process.ShortCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.postgres.program.ShortCommand;
+import io.tamada.platform.process.ShortCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

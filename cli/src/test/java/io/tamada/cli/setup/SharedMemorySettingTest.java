@@ -2,7 +2,7 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.platform.os.UnixUser;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

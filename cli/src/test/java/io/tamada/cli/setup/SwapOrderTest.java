@@ -2,7 +2,7 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.Sights;
+import io.tamada.command.Sights;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import java.nio.file.Path;

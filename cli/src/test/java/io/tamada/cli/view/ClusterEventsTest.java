@@ -2,7 +2,7 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.agent.events.EventLog;
+import io.tamada.features.observability.events.EventLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.Sights;
+import io.tamada.command.Sights;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.membership.EtcdMember;

@@ -2,7 +2,7 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.common.Format;
+import io.tamada.command.Format;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

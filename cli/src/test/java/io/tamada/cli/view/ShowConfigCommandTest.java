@@ -2,7 +2,7 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.common.Operator;
+import io.tamada.command.Operator;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Setting;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tamada.cli.Sights;
-import io.tamada.cli.common.PatroniMember;
+import io.tamada.command.PatroniMember;
+import io.tamada.command.Sights;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.LeaderTerm;

@@ -2,7 +2,7 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
 import io.tamada.core.postgres.ClientGate;
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

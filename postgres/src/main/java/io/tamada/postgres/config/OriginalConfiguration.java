@@ -1,6 +1,6 @@
 package io.tamada.postgres.config;
 
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;

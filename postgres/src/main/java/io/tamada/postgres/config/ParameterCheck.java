@@ -1,8 +1,8 @@
 package io.tamada.postgres.config;
 
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.tamada.postgres.config;
 
-import io.tamada.postgres.os.FileFailure;
-import io.tamada.postgres.program.CleanEnvironment;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.process.CleanEnvironment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.postgres.files.DurableFiles;
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.Tool;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.tamada.postgres.config;
 
-import io.tamada.postgres.files.DurableFiles;
-import io.tamada.postgres.os.UnixUser;
-import io.tamada.postgres.program.CleanEnvironment;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.UnixUser;
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.tamada.postgres.copy;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.DataFiles;
-import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Sessions;

@@ -1,6 +1,6 @@
 package io.tamada.postgres.copy;
 
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;

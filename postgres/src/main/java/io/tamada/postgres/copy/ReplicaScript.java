@@ -1,13 +1,13 @@
 package io.tamada.postgres.copy;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.CommandLine;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
 import io.tamada.postgres.operation.OngoingOperation;
 import io.tamada.postgres.operation.RunningLeftovers;
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.CommandLine;
-import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.tamada.postgres.copy;
 
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.DataFiles;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
 import io.tamada.postgres.files.StateDirectory;
@@ -9,7 +10,6 @@ import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
 import io.tamada.postgres.operation.OngoingOperation;
 import io.tamada.postgres.operation.Outcome;
 import io.tamada.postgres.operation.RunningLeftovers;
-import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tamada.postgres.files;
 
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.Tool;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

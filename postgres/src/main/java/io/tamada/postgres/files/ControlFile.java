@@ -5,7 +5,7 @@ import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import io.tamada.postgres.program.CleanEnvironment;
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.time.Duration;

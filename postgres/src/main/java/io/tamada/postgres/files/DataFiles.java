@@ -1,5 +1,6 @@
 package io.tamada.postgres.files;
 
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,8 +1,9 @@
 package io.tamada.postgres.files;
 
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.files.StateDirectory.Mark;
-import io.tamada.postgres.program.CleanEnvironment;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.tamada.postgres.files;
 
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory.Aside;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.PostgresSettings;

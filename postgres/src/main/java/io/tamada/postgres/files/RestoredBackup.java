@@ -1,6 +1,7 @@
 package io.tamada.postgres.files;
 
 import io.tamada.core.postgres.DataDirectory.Backup;
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.tamada.postgres.files;
 
 import io.tamada.core.wal.Timeline;
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

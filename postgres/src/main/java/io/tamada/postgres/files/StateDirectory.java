@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Timeline;
+import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

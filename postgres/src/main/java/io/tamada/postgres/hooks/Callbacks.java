@@ -1,10 +1,10 @@
 package io.tamada.postgres.hooks;
 
+import io.tamada.platform.process.CommandLine;
+import io.tamada.platform.process.ScriptRun;
 import io.tamada.postgres.hooks.CallbackWatch.Call;
 import io.tamada.postgres.hooks.CallbackWatch.Moment;
 import io.tamada.postgres.hooks.CallbackWatch.Role;
-import io.tamada.postgres.program.CommandLine;
-import io.tamada.postgres.program.ScriptRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.tamada.postgres.operation;
 
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.ConfiguredSettings;
-import io.tamada.postgres.os.PosixKill;
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,15 +1,15 @@
 package io.tamada.postgres.operation;
 
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.CommandLine;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.DataFiles;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
-import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.CommandLine;
-import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.postgres.settings.PostgresSettings.Role;

@@ -2,7 +2,7 @@ package io.tamada.postgres.operation;
 
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.program.Tool;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.server.ProgressCounter;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.tamada.postgres.operation;
 
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.CommandLine;
+import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.config.LiveConfiguration.Part;
 import io.tamada.postgres.config.RewindPrivileges;
 import io.tamada.postgres.hooks.CallbackWatch;
-import io.tamada.postgres.os.PosixKill;
-import io.tamada.postgres.program.CleanEnvironment;
-import io.tamada.postgres.program.CommandLine;
-import io.tamada.postgres.program.Tool;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.Sessions;

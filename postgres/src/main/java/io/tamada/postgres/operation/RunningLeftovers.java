@@ -1,6 +1,6 @@
 package io.tamada.postgres.operation;
 
-import io.tamada.postgres.os.PosixKill;
+import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

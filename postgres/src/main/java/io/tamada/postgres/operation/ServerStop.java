@@ -2,9 +2,9 @@ package io.tamada.postgres.operation;
 
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.switchover.WalRecipients;
-import io.tamada.postgres.os.PosixKill;
-import io.tamada.postgres.program.CommandLine;
-import io.tamada.postgres.program.ScriptRun;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.process.CommandLine;
+import io.tamada.platform.process.ScriptRun;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
 import java.io.IOException;

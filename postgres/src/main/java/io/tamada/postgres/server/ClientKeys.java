@@ -1,7 +1,7 @@
 package io.tamada.postgres.server;
 
-import io.tamada.tls.PemFiles;
-import io.tamada.tls.TlsFileException;
+import io.tamada.platform.tls.PemFiles;
+import io.tamada.platform.tls.TlsFileException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

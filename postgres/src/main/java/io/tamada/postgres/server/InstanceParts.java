@@ -1,9 +1,9 @@
 package io.tamada.postgres.server;
 
+import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.config.LiveConfiguration;
 import io.tamada.postgres.config.Passfile;
 import io.tamada.postgres.files.DirectoryWatch;
-import io.tamada.postgres.files.DurableFiles;
 import io.tamada.postgres.files.ReplacedDirectory;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.hooks.Callbacks;

@@ -1,6 +1,6 @@
 package io.tamada.postgres.server;
 
-import io.tamada.postgres.os.PosixKill;
+import io.tamada.platform.os.PosixKill;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;

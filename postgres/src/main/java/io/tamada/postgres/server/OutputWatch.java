@@ -1,7 +1,7 @@
 package io.tamada.postgres.server;
 
-import io.tamada.postgres.os.FileFailure;
-import io.tamada.postgres.os.Output;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

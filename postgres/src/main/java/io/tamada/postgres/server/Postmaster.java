@@ -1,8 +1,8 @@
 package io.tamada.postgres.server;
 
-import io.tamada.postgres.os.PosixKill;
-import io.tamada.postgres.os.PosixPidfd;
-import io.tamada.postgres.program.CleanEnvironment;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.os.PosixPidfd;
+import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.File;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.config.AgentHbaLine;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.postgres.settings.PostgresSettings.LocalAccess;
 import io.tamada.postgres.settings.PostgresSettings.Role;
-import io.tamada.tls.TlsFileException;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.tamada.postgres.server;
 
-import io.tamada.postgres.files.DurableFiles;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.files.PostmasterPid;
-import io.tamada.postgres.os.FileFailure;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,6 +1,6 @@
 package io.tamada.postgres.settings;
 
-import io.tamada.postgres.os.UnixUser;
+import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.platform.os.PosixClock;
 import io.tamada.postgres.InitdbTemplate;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.TestNode;
@@ -11,7 +12,6 @@ import io.tamada.postgres.Unprivileged;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts;
-import io.tamada.postgres.os.PosixClock;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tamada.postgres.server;
 
-import io.tamada.postgres.os.PosixKill;
-import io.tamada.postgres.os.PosixPidfd;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.os.PosixPidfd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -15,6 +15,7 @@ import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
+import io.tamada.platform.runtime.WrittenMoment;
 import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;

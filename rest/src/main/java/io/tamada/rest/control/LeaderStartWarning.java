@@ -3,7 +3,7 @@ package io.tamada.rest.control;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
-import io.tamada.rest.peer.WebQuestions;
+import io.tamada.platform.http.WebQuestions;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
-import io.tamada.rest.peer.WebQuestions;
+import io.tamada.platform.http.WebQuestions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;

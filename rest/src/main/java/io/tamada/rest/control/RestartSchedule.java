@@ -1,6 +1,7 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.runtime.WrittenMoment;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;

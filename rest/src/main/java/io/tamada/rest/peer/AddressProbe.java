@@ -2,6 +2,9 @@ package io.tamada.rest.peer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.http.PeerRequest;
+import io.tamada.platform.http.PeerRound;
+import io.tamada.platform.http.PeerTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.tamada.rest.peer;
 
+import io.tamada.platform.http.PeerRequest;
+import io.tamada.platform.http.PeerRound;
+import io.tamada.platform.http.PeerTls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import io.tamada.platform.http.PeerTls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

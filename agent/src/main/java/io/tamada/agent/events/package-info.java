@@ -1,6 +1,0 @@
-/// What happens to the cluster as a whole: found by comparing it with what was last told, kept in
-/// etcd, and sent to webhooks. Nothing is decided by it.
-@NullMarked
-package io.tamada.agent.events;
-
-import org.jspecify.annotations.NullMarked;

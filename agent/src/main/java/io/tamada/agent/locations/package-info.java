@@ -1,6 +1,0 @@
-/// Where the nodes of an application may be found: HTTP location APIs, DNS, a fixed list. Every
-/// answer is one source's word, and none is proof.
-@NullMarked
-package io.tamada.agent.locations;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent.demo;
-
-import org.jspecify.annotations.NullMarked;

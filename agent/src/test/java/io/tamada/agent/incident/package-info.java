@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent.incident;
-
-import org.jspecify.annotations.NullMarked;

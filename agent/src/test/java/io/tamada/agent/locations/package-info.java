@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent.locations;
-
-import org.jspecify.annotations.NullMarked;

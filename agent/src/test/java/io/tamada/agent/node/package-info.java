@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent.node;
-
-import org.jspecify.annotations.NullMarked;

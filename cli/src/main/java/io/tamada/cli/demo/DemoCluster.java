@@ -1,0 +1,294 @@
+package io.tamada.cli.demo;
+
+import io.tamada.haproxy.HaproxyConfig;
+import io.tamada.haproxy.HaproxyRuntime;
+import io.tamada.haproxy.ProxyMember;
+import io.tamada.haproxy.ProxySettings;
+import io.tamada.haproxy.ProxySlots;
+import io.tamada.haproxy.Reconciliation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The processes of a demo, and their files.
+final class DemoCluster {
+
+    static final String SCOPE = "demo";
+
+    /// An agent stops PostgreSQL first, with a checkpoint.
+    private static final Duration AGENT_STOP = Duration.ofSeconds(20);
+
+    private static final Duration STOP = Duration.ofSeconds(5);
+    private static final Duration RUNTIME_WITHIN = Duration.ofSeconds(2);
+
+    private final DemoSettings settings;
+    private final Account account;
+    private final DemoDirectory directory;
+    private final DemoPorts ports;
+    private final DemoSecrets secrets;
+    private final Account agentAccount;
+    private final List<DemoNode> nodes = new ArrayList<>();
+
+    /// Those that were told to go and have not gone yet.
+    private final List<DemoNode> leaving = new ArrayList<>();
+
+    private final ProxySettings proxy;
+    private final HaproxyRuntime runtime;
+    private ProxySlots slots = ProxySlots.of(List.of(), Demo.MOST_NODES);
+    private @Nullable Child etcd;
+    private @Nullable Child haproxy;
+
+    DemoCluster(DemoSettings settings, Account account, DemoDirectory directory, DemoPorts ports) {
+        this.settings = settings;
+        this.account = account;
+        this.directory = directory;
+        this.ports = ports;
+        this.secrets = DemoSecrets.random();
+        this.agentAccount =
+                switch (settings.agentAccount()) {
+                    case AS_STARTED -> new Account.Own();
+                    case UNPRIVILEGED -> account;
+                };
+        Path socket = directory.root().resolve("haproxy.sock");
+        this.runtime = new HaproxyRuntime(socket, RUNTIME_WITHIN);
+        this.proxy =
+                ProxySettings.defaults()
+                        .withListen(
+                                new ProxySettings.Listen(
+                                        "127.0.0.1",
+                                        ports.write(),
+                                        ports.read(),
+                                        ports.statistics()))
+                        .withRuntimeSocket(socket)
+                        .withPooledPort(settings.pooling() ? ports.pooled() : 0);
+        for (int index = 0; index < settings.nodes(); index++) {
+            nodes.add(node(index));
+        }
+    }
+
+    private DemoNode node(int index) {
+        return new DemoNode(
+                "node" + (index + 1),
+                ports.postgres().get(index),
+                ports.rest().get(index),
+                directory,
+                agentAccount,
+                settings.agentCommand());
+    }
+
+    List<DemoNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    DemoSecrets secrets() {
+        return secrets;
+    }
+
+    void startEtcd() throws DemoFailure {
+        String client = "http://127.0.0.1:" + ports.etcdClient();
+        String peer = "http://127.0.0.1:" + ports.etcdPeer();
+        try {
+            Path data = directory.directory("etcd");
+            etcd =
+                    Child.start(
+                            "etcd",
+                            account,
+                            data,
+                            directory.log("etcd"),
+                            List.of(
+                                    Binaries.etcd().toString(),
+                                    "--name=demo",
+                                    "--data-dir=" + data,
+                                    "--listen-client-urls=" + client,
+                                    "--advertise-client-urls=" + client,
+                                    "--listen-peer-urls=" + peer,
+                                    "--initial-advertise-peer-urls=" + peer,
+                                    "--initial-cluster=demo=" + peer));
+        } catch (IOException unwritable) {
+            throw unwritable(unwritable);
+        }
+    }
+
+    void startHaproxy() throws DemoFailure {
+        try {
+            slots = slots.with(members());
+            Path file = directory.file("haproxy.cfg", HaproxyConfig.render(proxy, slots));
+            haproxy =
+                    Child.start(
+                            "haproxy",
+                            account,
+                            directory.root(),
+                            directory.log("haproxy"),
+                            List.of(Binaries.haproxy().toString(), "-db", "-f", file.toString()));
+        } catch (IOException unwritable) {
+            throw unwritable(unwritable);
+        }
+    }
+
+    private List<ProxyMember> members() {
+        var members = new ArrayList<ProxyMember>();
+        for (DemoNode node : nodes) {
+            members.add(
+                    new ProxyMember(
+                            node.name(),
+                            "127.0.0.1",
+                            node.postgresPort(),
+                            node.restPort(),
+                            poolerPort(node)));
+        }
+        return members;
+    }
+
+    private int poolerPort(DemoNode node) {
+        return ports.poolers().get(ports.rest().indexOf(node.restPort()));
+    }
+
+    void startNodes() throws DemoFailure {
+        try {
+            directory.file("kill", new KillScript(directory.root()).render());
+            for (DemoNode node : nodes) {
+                makeRoom(node);
+            }
+        } catch (IOException unwritable) {
+            throw unwritable(unwritable);
+        }
+        for (DemoNode node : nodes) {
+            node.start();
+        }
+    }
+
+    private void makeRoom(DemoNode node) throws IOException {
+        directory.directory(node.name());
+        // Its owner is whom a Tamada started as root becomes.
+        directory.directory(node.name() + "/data");
+        directory.file(
+                node.name() + ".yml",
+                new NodeYaml(
+                                SCOPE,
+                                node.name(),
+                                node.restPort(),
+                                node.postgresPort(),
+                                ports.etcdClient(),
+                                directory.root().resolve(node.name()),
+                                settings.postgresBin(),
+                                secrets,
+                                settings.pooling(),
+                                poolerPort(node))
+                        .render());
+    }
+
+    /// From now on so many nodes; to be said again until there are. New ones copy their data from
+    /// the primary; the youngest go first, in order: one that leads hands over.
+    void resize(int count) throws DemoFailure {
+        if (nodes.size() < count && !leaving.isEmpty()) {
+            // It may be one of these that is to come back.
+            return;
+        }
+        while (nodes.size() > count) {
+            DemoNode last = nodes.removeLast();
+            last.terminate();
+            leaving.add(last);
+        }
+        try {
+            while (nodes.size() < count) {
+                DemoNode next = node(nodes.size());
+                makeRoom(next);
+                next.start();
+                nodes.add(next);
+            }
+        } catch (IOException unwritable) {
+            throw unwritable(unwritable);
+        }
+    }
+
+    /// Lets HAProxy follow, without a restart, and clears up after those that were told to go.
+    ///
+    /// @return the names of those that have gone since the last call.
+    List<String> tend() throws DemoFailure {
+        if (!List.copyOf(slots.taken().values()).equals(members())
+                && runtime.reconcile(slots, members())
+                        instanceof Reconciliation.Done(ProxySlots now, _)) {
+            slots = now;
+        }
+        var names = new ArrayList<String>();
+        for (DemoNode node : List.copyOf(leaving)) {
+            if (node.hasEnded()) {
+                // What an agent that was killed meanwhile has left running.
+                node.kill();
+                try {
+                    directory.delete(node.name());
+                    directory.delete(node.name() + ".yml");
+                } catch (IOException undeletable) {
+                    throw unwritable(undeletable);
+                }
+                leaving.remove(node);
+                names.add(node.name());
+            }
+        }
+        return names;
+    }
+
+    /// What the script `kill leader` goes by.
+    void noteLeader(String name) throws DemoFailure {
+        try {
+            directory.file("leader", name + "\n");
+        } catch (IOException unwritable) {
+            throw unwritable(unwritable);
+        }
+    }
+
+    String killUsage() {
+        return new KillScript(directory.root()).usage();
+    }
+
+    /// @throws DemoFailure when etcd or HAProxy has ended: nothing of a demo ends them on purpose
+    void requireServices() throws DemoFailure {
+        if (etcd != null && !etcd.isRunning()) {
+            throw etcd.failure();
+        }
+        if (haproxy != null && !haproxy.isRunning()) {
+            throw haproxy.failure();
+        }
+    }
+
+    /// Ends everything: agents in order, each with its PostgreSQL, then by force what is left.
+    void stop() throws DemoFailure {
+        // HAProxy first: with it gone no client sees the cluster change hands on its way down.
+        end(haproxy);
+        nodes.addAll(leaving);
+        leaving.clear();
+        nodes.forEach(DemoNode::terminate);
+        long deadline = System.nanoTime() + AGENT_STOP.toNanos();
+        for (DemoNode node : nodes) {
+            node.awaitEnd(Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())));
+        }
+        DemoFailure remaining = null;
+        for (DemoNode node : nodes) {
+            try {
+                if (java.nio.file.Files.exists(directory.root().resolve(node.name() + ".yml"))) {
+                    node.kill();
+                }
+            } catch (DemoFailure failure) {
+                remaining = failure;
+            }
+        }
+        end(etcd);
+        if (remaining != null) {
+            throw remaining;
+        }
+    }
+
+    private static void end(@Nullable Child child) {
+        if (child != null) {
+            child.terminate();
+            child.endedWithin(STOP);
+        }
+    }
+
+    private static DemoFailure unwritable(IOException failure) {
+        return new DemoFailure("cannot write the demo's files: " + failure, failure);
+    }
+}

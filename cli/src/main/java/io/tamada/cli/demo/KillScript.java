@@ -1,0 +1,69 @@
+package io.tamada.cli.demo;
+
+import java.nio.file.Path;
+
+/// The shell script that ends a node as a power cut would.
+///
+/// PostgreSQL's processes are each a process group of their own and a busy one outlives its
+/// postmaster, so neither `kill -9 PID` nor a process group will do. What the processes of a node
+/// have in common is where they work: in the node's directory.
+record KillScript(Path directory) {
+
+    /// How to call it from another shell.
+    String usage() {
+        return "sh " + directory.resolve("kill") + " leader";
+    }
+
+    String render() {
+        return """
+        #!/bin/sh
+        # Ends a node of this demo as a power cut would: SIGKILL to its agent and to every process
+        # of its PostgreSQL, again until none is left.      Usage: sh kill leader|node1|node2|...
+        dir=%s
+        node=${1:?leader, node1, node2, ...}
+        [ "$node" = leader ] && node=$(cat "$dir/leader")
+        if [ ! -f "$dir/$node.yml" ]; then
+            echo "no such node: $node" >&2
+            exit 2
+        fi
+        list() {
+            for process in /proc/[0-9]*; do
+                if place=$(readlink "$process/cwd" 2>/dev/null); then
+                    case $place in "$dir/$node" | "$dir/$node"/*) ;; *) continue ;; esac
+                else
+                    # The kernel shows this of an agent to nobody: it has begun as another user.
+                    case " $(tr '\\0' ' ' <"$process/cmdline") " in *" $dir/$node.yml "*) ;; *) printf ' -' && continue ;; esac
+                fi 2>/dev/null
+                # Somebody's shell may stand there, looking.
+                read -r name 2>/dev/null <"$process/comm" || continue
+                case $name in *sh) continue ;; esac
+                printf ' %%s' "${process#/proc/}"
+            done
+        }
+        if [ "${2:-}" = list ]; then
+            list
+            exit 0
+        fi
+        # In a container not even root is shown where the processes of others work (-); their owner is.
+        as_owner() {
+            [ "$(id -u)" = 0 ] || return 0
+            setpriv --reuid="$(stat -c %%u "$dir")" --regid="$(stat -c %%g "$dir")" --clear-groups \
+                sh "$dir/kill" "$node" list
+        }
+        round=0
+        while [ $round -lt 50 ]; do
+            victims=$(list)
+            case $victims in *-*) victims=$(echo $victims $(as_owner) | tr -d -) ;; esac
+            victims=$(echo $victims)
+            if [ -z "$victims" ]; then
+                exit 0
+            fi
+            kill -9 $victims 2>/dev/null
+            round=$((round + 1))
+        done
+        echo "still there: $victims" >&2
+        exit 1
+        """
+                .formatted(directory);
+    }
+}

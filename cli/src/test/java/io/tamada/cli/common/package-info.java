@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.cli.common;
-
-import org.jspecify.annotations.NullMarked;

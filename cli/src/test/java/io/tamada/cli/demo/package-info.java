@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.cli.demo;
+
+import org.jspecify.annotations.NullMarked;

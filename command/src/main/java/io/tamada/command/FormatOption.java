@@ -1,0 +1,19 @@
+package io.tamada.command;
+
+import picocli.CommandLine.Option;
+
+/// The option of a command that prints rows.
+public final class FormatOption {
+
+    @Option(
+            names = {"-f", "--format"},
+            defaultValue = "pretty",
+            converter = Format.Converter.class,
+            completionCandidates = Format.Words.class,
+            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Format format = Format.PRETTY;
+
+    public Format format() {
+        return format;
+    }
+}

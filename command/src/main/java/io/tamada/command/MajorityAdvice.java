@@ -1,0 +1,30 @@
+package io.tamada.command;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.node.NodeVolume;
+
+/// Tells the operator of a node with managed etcd what to do when etcd does not answer.
+public final class MajorityAdvice {
+
+    /// The advice as a clause, for the hints of `doctor`.
+    public static final String HINT =
+            "there is no automatic failover without a majority of the etcd voters; start the missing nodes, or make sure that they are powered off and run tamada recover-etcd on one remaining node";
+
+    private static final String TEXT =
+            """
+            This node cannot reach a majority of the etcd voters. Without a majority there is no automatic failover.
+            Start the missing nodes, or make sure that they are powered off and run on one remaining node: tamada recover-etcd
+            A node that is only unreachable may still accept writes; recovering etcd then causes a split brain.""";
+
+    private MajorityAdvice() {}
+
+    /// Returns the message of the failure, followed by the advice if it applies.
+    public static String appendedTo(StoreOptions.Failure failure, StoreOptions store) {
+        return failure.getMessage() + (failure.isOfStore && isManaged(store) ? "\n" + TEXT : "");
+    }
+
+    private static boolean isManaged(StoreOptions store) {
+        AgentSettings agent = store.agent();
+        return agent != null && NodeVolume.hasNode(NodeVolume.of(agent));
+    }
+}

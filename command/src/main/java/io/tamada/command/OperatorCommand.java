@@ -1,0 +1,98 @@
+package io.tamada.command;
+
+import io.tamada.config.TextFile;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/// A command about a cluster: failures are sentences on standard error, never a stack trace.
+public abstract class OperatorCommand implements Callable<Integer> {
+
+    public static final String STANDARD_INPUT = "-";
+
+    @ParentCommand private @Nullable RootCommand root;
+
+    @Spec private @Nullable CommandSpec spec;
+
+    private @Nullable Dialogue dialogue;
+
+    /// Its own options of where the cluster is.
+    public abstract StoreOptions place();
+
+    public abstract void run(StoreOptions store) throws StoreOptions.Failure;
+
+    @Override
+    public Integer call() {
+        if (spec != null) {
+            OperatorLog.to(spec.commandLine().getErr());
+        }
+        StoreOptions store = root == null ? place() : place().or(root.options);
+        try {
+            run(store);
+            return CommandLine.ExitCode.OK;
+        } catch (StoreOptions.Failure failure) {
+            if (spec != null) {
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                (failure.isBare ? "" : "Error: ")
+                                        + MajorityAdvice.appendedTo(failure, store));
+            }
+            return failure.code;
+        }
+    }
+
+    public void warn(String text) {
+        if (spec != null) {
+            spec.commandLine().getErr().println("warning: " + text);
+        }
+    }
+
+    /// Questions, answered on standard input. There is one reader of it: what it has read ahead
+    /// belongs to the next question.
+    public Dialogue dialogue() {
+        if (dialogue == null) {
+            PrintWriter out =
+                    spec == null
+                            ? new PrintWriter(System.out, false, StandardCharsets.UTF_8)
+                            : spec.commandLine().getOut();
+            dialogue =
+                    new Dialogue(
+                            out,
+                            new BufferedReader(
+                                    new InputStreamReader(System.in, StandardCharsets.UTF_8)));
+        }
+        return dialogue;
+    }
+
+    /// What a file holds, or, for `-`, standard input.
+    ///
+    /// @param kind of file that was expected.
+    public static String text(String name, String kind) throws StoreOptions.Failure {
+        try {
+            return name.equals(STANDARD_INPUT)
+                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                    : TextFile.read(Path.of(name));
+        } catch (IOException unreadable) {
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    name + ": found nothing that can be read, expected " + kind);
+        }
+    }
+
+    public void print(String text) {
+        if (spec != null) {
+            spec.commandLine().getOut().print(text);
+            spec.commandLine().getOut().flush();
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.tamada.command;
+
+import io.tamada.core.time.Durations;
+import java.time.Duration;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// A length of time in an option.
+public final class TimeOption implements ITypeConverter<Duration> {
+
+    @Override
+    public Duration convert(String text) {
+        Duration time = Durations.parse(text);
+        if (time == null || !time.isPositive()) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not a time such as 60s, 5min or 1h30m");
+        }
+        return time;
+    }
+}

@@ -1,0 +1,58 @@
+package io.tamada.command;
+
+import io.tamada.platform.os.StandardOutput;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options of a command that shows something again and again.
+public final class Watch {
+
+    private static final double USUAL_PAUSE = 2;
+    private static final String CLEAR = "\u001b[2J\u001b[1;1H";
+
+    @Option(
+            names = {"-W"},
+            description = "Print anew every 2 seconds.")
+    private boolean usual;
+
+    @Option(
+            names = {"-w", "--watch"},
+            paramLabel = "TIME",
+            converter = TimeOption.class,
+            description = "Print anew in these intervals, such as 5 or 1min.")
+    private @Nullable Duration interval;
+
+    private double pause() {
+        return interval != null ? interval.toMillis() / 1000.0 : usual ? USUAL_PAUSE : 0;
+    }
+
+    /// What empties the screen before each time; nothing where there is no screen.
+    public String clear() {
+        return pause() > 0 && Dialogue.isTerminal() ? CLEAR : "";
+    }
+
+    /// Waits for the next time.
+    ///
+    /// @return whether there is one.
+    public boolean again() {
+        return pause() > 0 && awaitNextOutput(pause());
+    }
+
+    /// Waits before a command prints again.
+    ///
+    /// @return false if the command is to exit, because nothing reads its output any more.
+    public static boolean awaitNextOutput(double seconds) {
+        return slept(seconds) && !StandardOutput.isClosed();
+    }
+
+    public static boolean slept(double seconds) {
+        try {
+            Thread.sleep((long) (seconds * 1000));
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.tamada.config;
+
+import io.tamada.core.net.HostPort;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads `host:port` in the forms Patroni accepts: IPv6 in brackets, and for PostgreSQL several
+/// comma-separated hosts before one port.
+final class Addresses {
+
+    private static final String EVERYWHERE = "\\*|0\\.0\\.0\\.0|::|";
+
+    /// Stands in after an error was reported; no agent ever starts with it.
+    private static final HostPort UNUSABLE = new HostPort("", 0);
+
+    private Addresses() {}
+
+    static HostPort required(Section section, String name, int defaultPort) {
+        HostPort address = optional(section, name, defaultPort);
+        if (address == null) {
+            section.missing(name, form(defaultPort));
+            return UNUSABLE;
+        }
+        return address;
+    }
+
+    static @Nullable HostPort optional(Section section, String name, int defaultPort) {
+        YamlValue value = section.value(name);
+        if (value == null) {
+            return null;
+        }
+        HostPort address = of(value, defaultPort);
+        if (address == null) {
+            section.wrong(name, value, form(defaultPort));
+            return UNUSABLE;
+        }
+        return address;
+    }
+
+    /// Whether it means every address of a machine, which no other machine can connect to.
+    static boolean isEverywhere(HostPort address) {
+        return !address.host().isEmpty() && address.host().matches(EVERYWHERE);
+    }
+
+    /// `restapi.listen`, where a port alone means every address.
+    static HostPort listener(Section section, String name) {
+        if (section.value(name) instanceof YamlValue.Scalar(var origin, var value, String text)
+                && text.strip().matches(":\\d+")) {
+            HostPort every = of(new YamlValue.Scalar(origin, value, "*" + text.strip()), 0);
+            if (every != null) {
+                return every;
+            }
+        }
+        return required(section, name, 0);
+    }
+
+    static @Nullable HostPort of(YamlValue value, int defaultPort) {
+        HostPort address =
+                value instanceof YamlValue.Scalar s ? HostPort.parse(s.text(), defaultPort) : null;
+        return address == null || address.port() == 0 ? null : address;
+    }
+
+    /// `postgresql.listen`: one or more hosts and a port, 5432 when absent.
+    static PostgresqlSettings.Listen listen(Section section, String name, int defaultPort) {
+        String expected =
+                "host:port, or host1,host2:port with one port, at the end (127.0.0.1,10.0.0.5:5432)";
+        YamlValue value = section.value(name);
+        if (value == null) {
+            section.missing(name, expected);
+            return new PostgresqlSettings.Listen(List.of(), 0);
+        }
+        PostgresqlSettings.Listen listen =
+                value instanceof YamlValue.Scalar s ? listen(s.text(), defaultPort) : null;
+        if (listen == null) {
+            section.wrong(name, value, expected);
+            return new PostgresqlSettings.Listen(List.of(), 0);
+        }
+        return listen;
+    }
+
+    /// A published address has to lead to this member from other machines. "Every address" works on
+    /// one host only, by accident, and so does a loopback address; that one is right where all is
+    /// on one machine, etcd too.
+    ///
+    /// @param listensOn the first address that the server listens on.
+    static void warnAboutUnreachable(
+            Section section, String listensOn, HostPort published, List<HostPort> etcd) {
+        boolean given = section.has("connect_address");
+        YamlValue value = section.value(given ? "connect_address" : "listen");
+        boolean everywhere = (given ? published.host() : listensOn).matches(EVERYWHERE);
+        boolean elsewhere = etcd.stream().anyMatch(host -> !host.isLoopback());
+        if (value != null && (everywhere || (elsewhere && published.isLoopback()))) {
+            section.problems()
+                    .warning(
+                            value.origin(),
+                            section.key("connect_address"),
+                            (given ? "" : "found nothing, so ")
+                                    + published
+                                    + " is published, where no other machine can connect; expected"
+                                    + " this machine's address");
+        }
+    }
+
+    private static PostgresqlSettings.@Nullable Listen listen(String text, int defaultPort) {
+        String[] parts = text.strip().split(",", -1);
+        int last = parts.length - 1;
+        if (last > 0) {
+            // Behind several hosts the last colon is the port's, whatever is before it.
+            parts[last] = parts[last].replaceFirst("^([^\\[]*:.*):(\\d+)$", "[$1]:$2");
+        }
+        List<String> hosts = new ArrayList<>();
+        int port = 0;
+        for (int i = 0; i <= last; i++) {
+            HostPort host = HostPort.parse(parts[i], i == last ? defaultPort : 0);
+            if (host == null || (host.port() == 0) == (i == last)) {
+                return null;
+            }
+            hosts.add(host.host());
+            port = host.port();
+        }
+        return new PostgresqlSettings.Listen(hosts, port);
+    }
+
+    private static String form(int defaultPort) {
+        return defaultPort > 0
+                ? "host or host:port with a port from 1 to 65535"
+                : "host:port with a port from 1 to 65535";
+    }
+}

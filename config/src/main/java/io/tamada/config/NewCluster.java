@@ -1,0 +1,73 @@
+package io.tamada.config;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What a cluster begins with when `tamada setup`, `tamada node` or the demo creates it.
+///
+/// @param ttl in seconds: a dead leader is replaced when its lease ends.
+public record NewCluster(int ttl, Synchronous synchronous, boolean pooling) {
+
+    /// The shortest with room for a slow disk and an election in etcd;
+    /// docs/benchmarks.md has the measurement.
+    public static final int USUAL_TTL = 5;
+
+    /// For nodes on different continents.
+    public static final int FAR_APART_TTL = 20;
+
+    public static final int SHORTEST_TTL = 3;
+    public static final int LONGEST_TTL = 3600;
+
+    private static final int AMPLE_RETRY_TIMEOUT = 5;
+
+    /// Whom commits wait for.
+    public enum Synchronous {
+        OFF,
+        ON,
+        STRICT,
+        QUORUM
+    }
+
+    public int loopWait() {
+        return Math.max(1, ttl / 4);
+    }
+
+    public int retryTimeout() {
+        return Math.min((ttl - loopWait()) / 2, Math.max(AMPLE_RETRY_TIMEOUT, loopWait()));
+    }
+
+    /// The section `bootstrap` of a node's file.
+    public Map<String, Object> bootstrap() {
+        Map<String, Object> dynamic = new LinkedHashMap<>();
+        dynamic.put("ttl", ttl);
+        dynamic.put("loop_wait", loopWait());
+        dynamic.put("retry_timeout", retryTimeout());
+        dynamic.put("maximum_lag_on_failover", 1_048_576);
+        dynamic.put("check_timeline", true);
+        dynamic.put("failsafe_mode", true);
+        if (pooling) {
+            dynamic.put("tamada", Map.of("pooling", Map.of("enabled", true)));
+        }
+        switch (synchronous) {
+            case OFF -> {}
+            case ON -> dynamic.put("synchronous_mode", true);
+            case STRICT -> {
+                dynamic.put("synchronous_mode", true);
+                dynamic.put("synchronous_mode_strict", true);
+            }
+            case QUORUM -> dynamic.put("synchronous_mode", "quorum");
+        }
+        dynamic.put(
+                "postgresql",
+                Map.of(
+                        "use_pg_rewind",
+                        true,
+                        "use_slots",
+                        true,
+                        "parameters",
+                        Map.of("wal_log_hints", "on", "password_encryption", "scram-sha-256")));
+        return Map.of(
+                "dcs", dynamic, "initdb", List.of(Map.of("encoding", "UTF8"), "data-checksums"));
+    }
+}

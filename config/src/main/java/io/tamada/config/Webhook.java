@@ -1,0 +1,97 @@
+package io.tamada.config;
+
+import io.tamada.core.cluster.EventKind;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Where events are sent: one entry of `tamada.webhooks`.
+///
+/// @param url a secret, as Slack's are.
+/// @param key signs by Standard Webhooks, in Base64; null for no signature.
+/// @param kinds of the events that are wanted; empty for all.
+public record Webhook(
+        String name, Secret url, Format format, @Nullable Secret key, List<String> kinds) {
+
+    public enum Format {
+        CLOUDEVENTS,
+        SLACK
+    }
+
+    private static final int SHORTEST_KEY_BYTES = 24;
+
+    static List<Webhook> read(Section all) {
+        List<Webhook> hooks = new ArrayList<>();
+        for (String name : all.names()) {
+            Section one = all.section(name);
+            List<String> known = Stream.of(EventKind.values()).map(EventKind::word).toList();
+            List<String> kinds = one.texts("kinds");
+            if (!known.containsAll(kinds)) {
+                one.wrongBelow("kinds", "some of " + known);
+            }
+            String format = one.choice("format", "cloudevents", "cloudevents", "slack");
+            hooks.add(
+                    new Webhook(
+                            name,
+                            url(one),
+                            Format.valueOf(format.toUpperCase(Locale.ROOT)),
+                            key(one),
+                            kinds));
+            one.warnAboutTheRest();
+        }
+        return List.copyOf(hooks);
+    }
+
+    private static Secret url(Section section) {
+        Secret url = section.secret("url");
+        if (url == null) {
+            section.missing("url", "where events are sent");
+            return new Secret("");
+        }
+        if (!isUrl(url.reveal())) {
+            refuse(section, "url", "a URL such as https://HOST/PATH, without user and password");
+        }
+        return url;
+    }
+
+    private static boolean isUrl(String text) {
+        try {
+            URL url = new URI(text).toURL();
+            return url.getProtocol().matches("https?")
+                    && !url.getHost().isEmpty()
+                    && url.getUserInfo() == null;
+        } catch (URISyntaxException | MalformedURLException | IllegalArgumentException malformed) {
+            return false;
+        }
+    }
+
+    private static @Nullable Secret key(Section section) {
+        Secret secret = section.secret("secret");
+        if (secret == null) {
+            return null;
+        }
+        String key = secret.reveal().replaceFirst("^whsec_", "");
+        try {
+            if (Base64.getDecoder().decode(key).length >= SHORTEST_KEY_BYTES) {
+                return new Secret(key);
+            }
+        } catch (IllegalArgumentException noBase64) {
+            // It is refused like one that is too short.
+        }
+        refuse(section, "secret", "24 bytes or more in Base64: whsec_$(openssl rand -base64 24)");
+        return null;
+    }
+
+    private static void refuse(Section section, String name, String expected) {
+        Origin origin = Objects.requireNonNull(section.value(name)).origin();
+        section.problems().error(origin, section.key(name), "something else", expected);
+    }
+}

@@ -1,0 +1,46 @@
+package io.tamada.config.mapping;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.DynamicPostgresql;
+import io.tamada.core.cluster.ClusterConfig;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The settings as they count at this moment: the file's, and under them what the dynamic
+/// configuration says of the same matters.
+public final class SettingsInForce implements Supplier<AgentSettings> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsInForce.class);
+
+    private AgentSettings file;
+    private String json = "";
+    private DynamicPostgresql dynamic = DynamicPostgresql.NOTHING;
+    private volatile AgentSettings inForce;
+
+    public SettingsInForce(AgentSettings file) {
+        this.file = file;
+        this.inForce = file;
+    }
+
+    @Override
+    public AgentSettings get() {
+        return inForce;
+    }
+
+    public synchronized void reloaded(AgentSettings next) {
+        file = next;
+        inForce = file.over(dynamic);
+    }
+
+    /// Lays the file's settings over a dynamic configuration that was read.
+    public synchronized ClusterConfig over(ClusterConfig config) {
+        if (!config.json().equals(json)) {
+            json = config.json();
+            dynamic = DynamicPostgresql.of(json);
+            inForce = file.over(dynamic);
+            dynamic.doubts().forEach(doubt -> LOG.warn("dynamic configuration: {}", doubt));
+        }
+        return config.withPostgres(inForce.postgresql().over(config.postgres(), config.remote()));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.config.mapping;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.tamada</groupId>
+    <artifactId>tamada</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>tamada-feature-api</artifactId>
+  <name>Tamada :: feature-api</name>
+
+  <properties>
+    <tests.side.by.side>true</tests.side.by.side>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-platform</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-dcs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-rest</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-command</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Protocol Buffers; only text is served. -->
+          <groupId>io.prometheus</groupId>
+          <artifactId>prometheus-metrics-exposition-formats</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>1.3.10</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The tests of the features use these fixtures. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- A build without tests also resolves this jar, which is then empty. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.api;
+
+import org.jspecify.annotations.NullMarked;

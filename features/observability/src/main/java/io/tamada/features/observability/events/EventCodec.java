@@ -1,0 +1,170 @@
+package io.tamada.features.observability.events;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Converts events and the event log to and from JSON.
+///
+/// Members of different releases share the stored log, and each of them rewrites it. The reader
+/// therefore gives a default value to every field that is missing or has an unexpected type, and
+/// keeps the unknown fields of an event. The writer always writes every field, because some earlier
+/// releases discard the whole log if one field is missing.
+final class EventCodec {
+
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final Set<String> EVENT_FIELDS =
+            Set.of(
+                    "seq",
+                    "id",
+                    "time",
+                    "kind",
+                    "severity",
+                    "member",
+                    "text",
+                    "rule",
+                    "reason",
+                    "episode",
+                    "actor",
+                    "phases");
+
+    private EventCodec() {}
+
+    /// Returns a missing node if the text is not JSON.
+    static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (JsonProcessingException _) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    static EventLog readLog(JsonNode json) {
+        return new EventLog(
+                readTold(json.path("told")),
+                readEvents(json.path("events")),
+                numbers(json.path("counts")),
+                numbers(json.path("delivered")));
+    }
+
+    /// An event without a sequence number gets the one that its position implies.
+    static List<ClusterEvent> readEvents(JsonNode json) {
+        List<JsonNode> stored =
+                json.isArray() ? json.valueStream().filter(JsonNode::isObject).toList() : List.of();
+        List<ClusterEvent> events = new ArrayList<>();
+        long seq = seqBeforeFirst(stored);
+        for (JsonNode event : stored) {
+            seq = Math.max(seq + 1, event.path("seq").asLong());
+            events.add(readEvent(event, seq));
+        }
+        return List.copyOf(events);
+    }
+
+    private static long seqBeforeFirst(List<JsonNode> events) {
+        for (int i = 0; i < events.size(); i++) {
+            long seq = events.get(i).path("seq").asLong();
+            if (seq > 0) {
+                return Math.max(0, seq - i - 1);
+            }
+        }
+        return 0;
+    }
+
+    private static ClusterEvent readEvent(JsonNode json, long seq) {
+        Map<String, JsonNode> unknown = new LinkedHashMap<>();
+        json.forEachEntry(unknown::put);
+        unknown.keySet().removeAll(EVENT_FIELDS);
+        String time = text(json, "time", "");
+        return new ClusterEvent(
+                seq,
+                text(json, "id", seq + "-" + time),
+                time,
+                text(json, "kind", ""),
+                text(json, "severity", "info"),
+                text(json, "member", ""),
+                text(json, "text", ""),
+                text(json, "rule", ""),
+                text(json, "reason", ""),
+                json.path("episode").asLong(),
+                text(json, "actor", ""),
+                numbers(json.path("phases")),
+                unknown);
+    }
+
+    private static Told readTold(JsonNode json) {
+        Map<String, Told.Health> members = new TreeMap<>();
+        json.path("members").forEachEntry((name, state) -> members.put(name, health(state)));
+        return new Told(
+                json.path("revision").asLong(),
+                text(json, "leader", ""),
+                json.path("epoch").asLong(),
+                json.path("timeline").asInt(),
+                json.path("leaderless").asBoolean(),
+                members,
+                json.path("synchronous").valueStream().map(JsonNode::asText).toList(),
+                json.path("config").asInt());
+    }
+
+    /// An unknown state counts as good, so that a problem of that member is reported again.
+    private static Told.Health health(JsonNode state) {
+        return Stream.of(Told.Health.values())
+                .filter(health -> health.name().equals(state.asText()))
+                .findFirst()
+                .orElse(Told.Health.GOOD);
+    }
+
+    private static String text(JsonNode json, String field, String fallback) {
+        String text = json.path(field).asText("");
+        return text.isEmpty() ? fallback : text;
+    }
+
+    private static Map<String, Long> numbers(JsonNode json) {
+        Map<String, Long> numbers = new LinkedHashMap<>();
+        json.forEachEntry(
+                (name, value) -> {
+                    if (value.isNumber()) {
+                        numbers.put(name, value.asLong());
+                    }
+                });
+        return numbers;
+    }
+
+    static ObjectNode write(EventLog log) {
+        ObjectNode json = JSON.createObjectNode();
+        json.set("told", JSON.valueToTree(log.told()));
+        ArrayNode events = json.putArray("events");
+        log.events().forEach(event -> events.add(write(event)));
+        log.counts().forEach(json.putObject("counts")::put);
+        log.delivered().forEach(json.putObject("delivered")::put);
+        return json;
+    }
+
+    static ObjectNode write(ClusterEvent event) {
+        ObjectNode json =
+                JSON.createObjectNode()
+                        .put("seq", event.seq())
+                        .put("id", event.id())
+                        .put("time", event.time())
+                        .put("kind", event.kind())
+                        .put("severity", event.severity())
+                        .put("member", event.member())
+                        .put("text", event.text())
+                        .put("rule", event.rule())
+                        .put("reason", event.reason())
+                        .put("episode", event.episode())
+                        .put("actor", event.actor());
+        event.phases().forEach(json.putObject("phases")::put);
+        return json.setAll(event.unknownFields());
+    }
+}

@@ -1,0 +1,114 @@
+package io.tamada.features.observability.events;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.config.Webhook;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.dcs.codec.ExportFilter;
+import io.tamada.features.observability.journal.Event;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The document in etcd.
+///
+/// @param events the newest ones, the oldest of them first.
+/// @param counts how many of each kind there ever were.
+/// @param delivered up to which event each webhook is done.
+@RecordBuilder
+public record EventLog(
+        Told told, List<ClusterEvent> events, Map<String, Long> counts, Map<String, Long> delivered)
+        implements EventLogBuilder.With {
+
+    static final EventLog EMPTY = new EventLog(Told.NOTHING, List.of(), Map.of(), Map.of());
+    static final int KEPT = 200;
+    private static final int LONGEST_REASON = 1000;
+
+    /// A position in the log. The id distinguishes events that have the same number because the
+    /// numbering has restarted.
+    record Cursor(long seq, String id) {}
+
+    /// Reads the stored log. Only a text that is not a JSON object yields an empty log.
+    public static EventLog of(String json) {
+        return EventCodec.readLog(EventCodec.parse(json));
+    }
+
+    String json() {
+        return EventCodec.write(this).toString();
+    }
+
+    public long last() {
+        return events.isEmpty() ? 0 : events.getLast().seq();
+    }
+
+    public List<ClusterEvent> after(long seq) {
+        return events.stream().filter(event -> event.seq() > seq).toList();
+    }
+
+    /// Null when there is none of these kinds.
+    public @Nullable ClusterEvent newest(EventKind... kinds) {
+        return events.reversed().stream()
+                .filter(event -> Stream.of(kinds).anyMatch(event::hasKind))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public long count(EventKind kind) {
+        return counts.getOrDefault(kind.word(), 0L);
+    }
+
+    EventLog plus(List<ClusterEvent> news, Instant at) {
+        List<ClusterEvent> all = new ArrayList<>(events);
+        Map<String, Long> counted = new TreeMap<>(counts);
+        long seq = last();
+        for (ClusterEvent event : news) {
+            String reason = ExportFilter.text(event.reason());
+            all.add(
+                    event.with()
+                            .seq(++seq)
+                            .id(UUID.randomUUID().toString())
+                            .time(Event.stamp(at))
+                            .episode(told.epoch())
+                            .reason(reason.substring(0, Math.min(reason.length(), LONGEST_REASON)))
+                            .build());
+            counted.merge(event.kind(), 1L, Long::sum);
+        }
+        return withEvents(List.copyOf(all.subList(Math.max(0, all.size() - KEPT), all.size())))
+                .withCounts(counted);
+    }
+
+    /// A new webhook gets the events from now on. No cursor is left beyond the end of the log.
+    EventLog knowing(List<Webhook> hooks) {
+        Map<String, Long> cursors = new TreeMap<>(delivered);
+        hooks.forEach(hook -> cursors.merge(hook.name(), last(), Math::min));
+        return withDelivered(cursors);
+    }
+
+    Cursor cursorAt(long seq) {
+        return events.stream()
+                .filter(event -> event.seq() == seq)
+                .map(event -> new Cursor(seq, event.id()))
+                .findFirst()
+                .orElse(new Cursor(seq, ""));
+    }
+
+    /// Whether the cursor points at an event of this log, or at one that is too old to be kept.
+    boolean includes(Cursor cursor) {
+        String id = cursorAt(cursor.seq()).id();
+        return cursor.seq() <= last() && (id.isEmpty() || id.equals(cursor.id()));
+    }
+
+    /// Moves a webhook's cursor forward. A cursor from an earlier numbering is ignored.
+    EventLog deliveredTo(String hook, Cursor cursor) {
+        if (!includes(cursor)) {
+            return this;
+        }
+        Map<String, Long> cursors = new TreeMap<>(delivered);
+        cursors.computeIfPresent(hook, (_, seq) -> Math.max(seq, cursor.seq()));
+        return withDelivered(cursors);
+    }
+}

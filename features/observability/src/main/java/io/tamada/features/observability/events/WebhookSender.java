@@ -1,0 +1,92 @@
+package io.tamada.features.observability.events;
+
+import io.tamada.config.Webhook;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the events of one [WebhookQueue]. Its thread exists only while events are waiting.
+final class WebhookSender {
+
+    private final WebhookQueue queue;
+    private final BiFunction<Webhook, ClusterEvent, WebhookResult> transport;
+    private final Runnable onProgress;
+    private Webhook hook;
+    private boolean running;
+    private long nextAttemptNanos = System.nanoTime();
+
+    WebhookSender(
+            Webhook hook,
+            DroppedEvents dropped,
+            BiFunction<Webhook, ClusterEvent, WebhookResult> transport,
+            Runnable onProgress) {
+        this.hook = hook;
+        this.queue = new WebhookQueue(hook.name(), dropped);
+        this.transport = transport;
+        this.onProgress = onProgress;
+    }
+
+    /// Queues the new events of the log and returns without waiting for the receiver.
+    @SuppressWarnings("ReferenceEquality") // Every reload creates a new object, even an equal one.
+    synchronized void offer(Webhook configured, EventLog log) {
+        if (configured != hook) {
+            queue.enable();
+            if (!configured.equals(hook)) {
+                nextAttemptNanos = System.nanoTime();
+                notifyAll();
+            }
+            hook = configured;
+        }
+        queue.fill(hook, log);
+        if (!running && queue.next() != null) {
+            running = true;
+            Thread.ofPlatform().name("webhook").daemon().start(this::run);
+        }
+    }
+
+    /// Stops sending, because the webhook was removed or another member sends now.
+    synchronized void release() {
+        queue.release();
+        notifyAll();
+    }
+
+    /// Returns the log with this webhook's cursor moved past the completed events.
+    synchronized EventLog recordProgress(EventLog log) {
+        EventLog.Cursor completed = queue.completed();
+        return completed == null ? log : log.deliveredTo(hook.name(), completed);
+    }
+
+    private record Attempt(Webhook hook, WebhookQueue.Entry entry) {}
+
+    private void run() {
+        for (Attempt attempt = awaitNext(); attempt != null; attempt = awaitNext()) {
+            finish(attempt, transport.apply(attempt.hook(), attempt.entry().event));
+            onProgress.run();
+        }
+    }
+
+    /// Waits until the next attempt is due. Returns null if the thread is to exit.
+    private synchronized @Nullable Attempt awaitNext() {
+        try {
+            for (WebhookQueue.Entry entry = queue.next(); entry != null; entry = queue.next()) {
+                long remainingNanos = nextAttemptNanos - System.nanoTime();
+                if (remainingNanos <= 0) {
+                    return new Attempt(hook, entry);
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        running = false;
+        return null;
+    }
+
+    /// The result of an attempt does not apply to a configuration that has changed meanwhile.
+    private synchronized void finish(Attempt attempt, WebhookResult result) {
+        if (attempt.hook().equals(hook)) {
+            nextAttemptNanos =
+                    System.nanoTime() + queue.attempted(attempt.entry(), result).toNanos();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.tamada.features.observability.monitoring;
+
+import io.tamada.core.port.TimeSource;
+import io.tamada.core.time.Monotonic;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Caches the result of a query that may block. The query runs in the background, only while
+/// somebody reads its result, and no more often for ten readers than for one.
+final class BackgroundPoll<T> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundPoll.class);
+
+    static final Executor NEW_THREAD =
+            task -> Thread.ofPlatform().name("overview").daemon().start(task);
+
+    private record Result<T>(Monotonic at, @Nullable T value) {}
+
+    private final TimeSource clock;
+    private final Executor executor;
+    private final Duration interval;
+    private final Duration maxAge;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private volatile @Nullable Result<T> last;
+
+    BackgroundPoll(TimeSource clock, Executor executor, Duration interval, Duration maxAge) {
+        this.clock = clock;
+        this.executor = executor;
+        this.interval = interval;
+        this.maxAge = maxAge;
+    }
+
+    /// Starts the query if it is due, and returns the last result; null if there is no recent one.
+    @Nullable T latest(Supplier<@Nullable T> query) {
+        if (!isYoungerThan(last, interval) && running.compareAndSet(false, true)) {
+            executor.execute(() -> run(query));
+        }
+        Result<T> result = last;
+        return result != null && isYoungerThan(result, maxAge) ? result.value() : null;
+    }
+
+    private boolean isYoungerThan(@Nullable Result<T> result, Duration age) {
+        return result != null && clock.now().isBefore(result.at().plus(age));
+    }
+
+    private void run(Supplier<@Nullable T> query) {
+        T value = null;
+        try {
+            value = query.get();
+        } catch (RuntimeException failure) {
+            // An uncaught exception would terminate the agent.
+            LOG.debug("a query for the dashboard has failed", failure);
+        }
+        last = new Result<>(clock.now(), value);
+        running.set(false);
+    }
+}

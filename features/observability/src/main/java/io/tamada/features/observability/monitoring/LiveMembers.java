@@ -1,0 +1,49 @@
+package io.tamada.features.observability.monitoring;
+
+import io.tamada.core.member.Member;
+import io.tamada.core.port.TimeSource;
+import io.tamada.platform.http.WebQuestions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+
+/// Polls the REST API of every member, because etcd takes a whole ttl to notice a dead one.
+final class LiveMembers {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MAX_AGE = Duration.ofSeconds(5);
+
+    private final WebQuestions web;
+    private final String path;
+    private final BackgroundPoll<Map<String, WebQuestions.Outcome>> poll;
+
+    /// @param path the path that is requested from each member.
+    LiveMembers(WebQuestions web, String path, TimeSource clock, Executor executor) {
+        this.web = web;
+        this.path = path;
+        this.poll = new BackgroundPoll<>(clock, executor, POLL_INTERVAL, MAX_AGE);
+    }
+
+    /// The last answers, by name. The next round begins in the background.
+    Map<String, WebQuestions.Outcome> latest(List<Member> members) {
+        return Objects.requireNonNullElse(poll.latest(() -> query(members)), Map.of());
+    }
+
+    private Map<String, WebQuestions.Outcome> query(List<Member> members) {
+        List<WebQuestions.Outcome> outcomes =
+                web.get(
+                        members.stream()
+                                .map(member -> member.apiUrl().replaceFirst("/patroni$", path))
+                                .toList(),
+                        TIMEOUT);
+        Map<String, WebQuestions.Outcome> answers = new HashMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            answers.put(members.get(i).name().value(), outcomes.get(i));
+        }
+        return answers;
+    }
+}

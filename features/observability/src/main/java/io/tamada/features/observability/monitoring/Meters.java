@@ -1,0 +1,209 @@
+package io.tamada.features.observability.monitoring;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.Webhook;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.cluster.MemberHealth;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.decision.RuleId;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.postgres.Operation;
+import io.tamada.features.observability.events.DroppedEvents;
+import io.tamada.features.observability.events.EventKeeper;
+import io.tamada.features.pooler.PoolStatus;
+import io.tamada.rest.PoolerApi;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The metrics that Micrometer keeps. Those whose names are given, by Patroni or by a release, are
+/// written by `MetricsDocument`: Micrometer would change some.
+///
+/// Every counter is exported before its first event, because `increase()` in Prometheus cannot see
+/// the event with which a series begins.
+final class Meters {
+
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Supplier<AgentSettings> settings;
+    private final EventKeeper events;
+    private final PoolerMeters poolers;
+    private volatile Snapshot last;
+
+    Meters(
+            Supplier<AgentSettings> settings,
+            EventKeeper events,
+            Function<PoolerApi.Access, PoolStatus> poolers,
+            Snapshot first) {
+        this.poolers = new PoolerMeters(registry, poolers);
+        this.settings = settings;
+        this.events = events;
+        this.last = first;
+        registry.config()
+                .commonTags("scope", settings.get().scope(), "name", settings.get().name().value());
+        FunctionCounter.builder(
+                        "tamada.events.unrecorded",
+                        events.dropped(),
+                        dropped -> (double) dropped.unrecorded())
+                .description("Events that this agent dropped before it could write them to etcd.")
+                .register(registry);
+        gauge(
+                "tamada.ttl",
+                "seconds",
+                "The length of the leader's lease.",
+                turn -> (double) turn.timing().ttl().toSeconds());
+        gauge(
+                "tamada.members",
+                null,
+                "Members that have a key in etcd.",
+                turn -> view(turn).members().size());
+        gauge(
+                "tamada.failover.candidates",
+                null,
+                "Standbys that could take over now.",
+                turn ->
+                        (double)
+                                view(turn).members().stream()
+                                        .filter(
+                                                member ->
+                                                        MemberHealth.couldTakeOver(
+                                                                view(turn), member))
+                                        .count());
+        gauge(
+                "tamada.sync.members",
+                null,
+                "Standbys that the sync key lists.",
+                Meters::synchronous);
+        gauge(
+                "tamada.sync.members.wanted",
+                null,
+                "Standbys that a commit should wait for.",
+                turn ->
+                        turn.config().synchronous().isOn()
+                                ? turn.config().synchronous().nodeCount()
+                                : 0);
+        for (RuleId rule : RuleId.values()) {
+            decisions(rule);
+        }
+        for (Operation.Kind kind : Operation.Kind.values()) {
+            operations(kind, true);
+            operations(kind, false);
+        }
+    }
+
+    private static ClusterView view(Snapshot turn) {
+        return Objects.requireNonNullElse(turn.view(), ClusterView.EMPTY);
+    }
+
+    private static double synchronous(Snapshot turn) {
+        SyncState sync = view(turn).sync();
+        return sync == null ? 0 : sync.standbys().size();
+    }
+
+    private void gauge(
+            String name, @Nullable String unit, String help, ToDoubleFunction<Snapshot> value) {
+        Gauge.builder(name, () -> value.applyAsDouble(last))
+                .baseUnit(unit)
+                .description(help)
+                .register(registry);
+    }
+
+    void observed(Snapshot turn) {
+        if (turn.decision().rule() != last.decision().rule()) {
+            decisions(turn.decision().rule()).increment();
+        }
+        Operation operation = turn.postgres().operation();
+        if (!operation.equals(last.postgres().operation())) {
+            switch (operation) {
+                case Operation.Succeeded done -> operations(done.kind(), true).increment();
+                case Operation.Failed failed -> operations(failed.kind(), false).increment();
+                case Operation.None _, Operation.Running _ -> {}
+            }
+        }
+        last = turn;
+    }
+
+    void delivered(String webhook, boolean succeeded) {
+        deliveries(webhook, succeeded).increment();
+    }
+
+    private Counter decisions(RuleId rule) {
+        return counter(
+                "tamada.decisions", "How often a rule has taken effect.", "rule", rule.code());
+    }
+
+    private Counter operations(Operation.Kind kind, boolean succeeded) {
+        return counter(
+                "tamada.operations",
+                "Completed operations on PostgreSQL, such as starts, promotions and rewinds.",
+                "operation",
+                kind.name().toLowerCase(Locale.ROOT),
+                "result",
+                result(succeeded));
+    }
+
+    private Counter deliveries(String webhook, boolean succeeded) {
+        return counter(
+                "tamada.webhook.deliveries",
+                "Attempts to send an event.",
+                "webhook",
+                webhook,
+                "result",
+                result(succeeded));
+    }
+
+    private static String result(boolean succeeded) {
+        return succeeded ? "succeeded" : "failed";
+    }
+
+    /// Registers the counter at zero, unless it exists already.
+    private Counter counter(String name, String help, String... tags) {
+        return Counter.builder(name).description(help).tags(tags).register(registry);
+    }
+
+    String scrape() {
+        if (events.hasRead() && registry.find("tamada.events").meter() == null) {
+            for (EventKind kind : EventKind.values()) {
+                FunctionCounter.builder(
+                                "tamada.events",
+                                events,
+                                keeper -> (double) keeper.log().count(kind))
+                        .tag("kind", kind.word())
+                        .description("Events of the cluster; the same on every member.")
+                        .register(registry);
+            }
+        }
+        settings.get().tamada().webhooks().forEach(this::registerWebhookCounters);
+        poolers.refresh();
+        return registry.scrape();
+    }
+
+    /// Called at each scrape, because a reload can add a webhook.
+    private void registerWebhookCounters(Webhook hook) {
+        deliveries(hook.name(), true);
+        deliveries(hook.name(), false);
+        for (DroppedEvents.Reason reason : DroppedEvents.Reason.values()) {
+            String name = "tamada.webhook.dropped.events";
+            Tags tags = Tags.of("webhook", hook.name(), "reason", reason.label());
+            if (registry.find(name).tags(tags).meter() == null) {
+                FunctionCounter.builder(
+                                name,
+                                events.dropped(),
+                                dropped -> (double) dropped.undelivered(hook.name(), reason))
+                        .tags(tags)
+                        .description("Events that this agent dropped instead of delivering them.")
+                        .register(registry);
+            }
+        }
+    }
+}

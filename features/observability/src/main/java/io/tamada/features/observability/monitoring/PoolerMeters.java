@@ -1,0 +1,71 @@
+package io.tamada.features.observability.monitoring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.tamada.features.pooler.PoolStatus;
+import io.tamada.rest.PoolerApi;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/// The metrics of this node's poolers; none while pooling is off.
+final class PoolerMeters {
+
+    private static final Map<String, String> HELP =
+            Map.of(
+                    "tamada_pooler_up", "1 if the pooler takes clients, 0 otherwise.",
+                    "tamada_pooler_paused", "1 while it lets new transactions wait, 0 otherwise.",
+                    "pgbouncer_pools_client_active",
+                            "Clients that have a server connection, or need none.",
+                    "pgbouncer_pools_client_waiting", "Clients that wait for a server connection.",
+                    "pgbouncer_pools_server_active", "Server connections in use.",
+                    "pgbouncer_stats_total_query_time", "Microseconds spent in queries.",
+                    "pgbouncer_stats_avg_query_time", "Microseconds of the average query, lately.");
+
+    private final Function<PoolerApi.Access, PoolStatus> poolers;
+    private final Map<String, MultiGauge> gauges = new HashMap<>();
+
+    PoolerMeters(MeterRegistry registry, Function<PoolerApi.Access, PoolStatus> poolers) {
+        this.poolers = poolers;
+        HELP.forEach(
+                (name, help) ->
+                        gauges.put(
+                                name,
+                                MultiGauge.builder(name).description(help).register(registry)));
+    }
+
+    void refresh() {
+        Map<String, List<MultiGauge.Row<?>>> rows = new HashMap<>();
+        for (PoolerApi.Access access : PoolerApi.Access.values()) {
+            PoolStatus status = poolers.apply(access);
+            Tags pooler = Tags.of("pooler", access.word());
+            if (status.state() != PoolStatus.State.OFF) {
+                add(rows, "tamada_pooler_up", pooler, status.takesClients() ? 1 : 0);
+                add(
+                        rows,
+                        "tamada_pooler_paused",
+                        pooler,
+                        status.state() == PoolStatus.State.PAUSED ? 1 : 0);
+            }
+            status.databases()
+                    .forEach(
+                            (database, figures) ->
+                                    figures.forEach(
+                                            (name, value) ->
+                                                    add(
+                                                            rows,
+                                                            "pgbouncer_" + name,
+                                                            pooler.and("database", database),
+                                                            value)));
+        }
+        gauges.forEach((name, gauge) -> gauge.register(rows.getOrDefault(name, List.of()), true));
+    }
+
+    private static void add(
+            Map<String, List<MultiGauge.Row<?>>> rows, String name, Tags tags, long value) {
+        rows.computeIfAbsent(name, _ -> new ArrayList<>()).add(MultiGauge.Row.of(tags, value));
+    }
+}

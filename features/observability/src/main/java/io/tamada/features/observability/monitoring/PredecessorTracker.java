@@ -1,0 +1,87 @@
+package io.tamada.features.observability.monitoring;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.MemberHealth;
+import io.tamada.core.failover.LeaderChange;
+import io.tamada.core.failover.LeaderChange.Predecessor;
+import io.tamada.core.failover.LeaderChangeDetector;
+import io.tamada.core.time.Monotonic;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventLog;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the previous leader, and whether it stepped down as planned. The request for a
+/// switchover is removed from etcd before the standbys have reconnected.
+final class PredecessorTracker {
+
+    private record Election(String formerLeader, boolean planned, Monotonic at) {}
+
+    private @Nullable LeaderKey lastKey;
+    private boolean steppingDown;
+    private @Nullable Election election;
+    private boolean primaryMissing;
+    private @Nullable Monotonic primaryReturnedAt;
+
+    /// Called for every view that the HA loop reads.
+    synchronized void observed(ClusterView view, LeaderChange.Evidence evidence, Monotonic at) {
+        if (!MemberHealth.leaderServes(view)) {
+            primaryMissing = true;
+        } else if (primaryMissing) {
+            primaryMissing = false;
+            primaryReturnedAt = at;
+        }
+        LeaderKey key = view.leader();
+        LeaderChange change = new LeaderChangeDetector(view, evidence).detect();
+        boolean switchover = change != null && change.kind() == LeaderChange.Kind.SWITCHOVER;
+        if (key == null) {
+            boolean requested = view.failover() != null && view.failover().scheduledAt() == null;
+            steppingDown = switchover || (steppingDown && !requested);
+        } else if (lastKey != null && lastKey.createRevision() != key.createRevision()) {
+            boolean requested =
+                    view.failover() != null
+                            && view.failover().isLeader(lastKey.name())
+                            && view.member(lastKey.name()) != null;
+            election = new Election(lastKey.name().value(), steppingDown || requested, at);
+            steppingDown = false;
+        } else {
+            // A leader whose server is still down has not abandoned its shutdown.
+            steppingDown =
+                    change == null
+                            ? steppingDown && !MemberHealth.leaderServes(view)
+                            : change.phase() == LeaderChange.Phase.STEP_DOWN;
+        }
+        lastKey = key == null ? lastKey : key;
+    }
+
+    /// The holder of this key has reported that its agent is shutting down.
+    synchronized void observedShutdown(LeaderKey key) {
+        steppingDown |= lastKey != null && lastKey.createRevision() == key.createRevision();
+    }
+
+    /// Whether standbys may still be reconnecting, for example after a restart of the primary.
+    synchronized boolean primaryIsNew(Monotonic now) {
+        return primaryReturnedAt != null
+                && now.isBefore(primaryReturnedAt.plus(LeaderChangeDetector.RECONNECT_TIMEOUT));
+    }
+
+    /// The new leader's event, once it is recorded, is authoritative for the kind of change.
+    synchronized @Nullable Predecessor predecessor(ClusterView view, EventLog log, Monotonic now) {
+        LeaderKey key = view.leader();
+        if (key == null) {
+            return lastKey == null
+                    ? null
+                    : new Predecessor(lastKey.name().value(), steppingDown, null);
+        }
+        if (election == null) {
+            return null;
+        }
+        ClusterEvent event = log.newest(EventKind.FAILOVER, EventKind.SWITCHOVER);
+        boolean planned =
+                (event != null && event.episode() == key.createRevision())
+                        ? event.hasKind(EventKind.SWITCHOVER)
+                        : election.planned();
+        return new Predecessor(election.formerLeader(), planned, election.at().until(now));
+    }
+}

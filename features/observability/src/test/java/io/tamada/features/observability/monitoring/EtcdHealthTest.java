@@ -1,0 +1,53 @@
+package io.tamada.features.observability.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.Status;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EtcdHealthTest {
+
+    private static final Status STATUS = new Status(1, 1, 1, 1, false, 0, 0, 1, "3.5", List.of());
+
+    private static EtcdMember member(String name, boolean learner) {
+        return new EtcdMember(1, name, List.of(), List.of(name), learner);
+    }
+
+    private static EtcdHealth check(String... answering) {
+        var members =
+                List.of(
+                        member("a", false),
+                        member("b", false),
+                        member("c", false),
+                        member("d", true));
+        return EtcdHealth.check(
+                new Reply.Done<>(new Members(1, members)),
+                url ->
+                        List.of(answering).contains(url)
+                                ? new Reply.Done<>(STATUS)
+                                : new Reply.Unknown<>("timeout"),
+                () -> List.of("proxy:2379"));
+    }
+
+    @Test
+    void aDeadVoterCountsAndADeadLearnerDoesNot() {
+        assertThat(check("a", "b", "c").isDegraded()).isFalse();
+        assertThat(check("a", "b")).isEqualTo(new EtcdHealth(3, List.of("c")));
+    }
+
+    @Test
+    void theAgentsOwnEndpointsCountIfNoAdvertisedAddressAnswers() {
+        assertThat(check().sentence(name -> name))
+                .isEqualTo("Unreachable etcd endpoints: proxy:2379.");
+    }
+
+    @Test
+    void fourOfFiveVotersTolerateAnotherFailure() {
+        assertThat(new EtcdHealth(5, List.of("e")).sentence(name -> name))
+                .isEqualTo("Voting etcd members that answer: 4 of 5. Unreachable: e.");
+    }
+}

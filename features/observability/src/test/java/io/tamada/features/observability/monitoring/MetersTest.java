@@ -1,0 +1,143 @@
+package io.tamada.features.observability.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.decision.RuleId;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.postgres.LocalPostgres;
+import io.tamada.core.postgres.Operation;
+import io.tamada.features.api.ClusterScene;
+import io.tamada.features.observability.events.EventKeeper;
+import io.tamada.features.pooler.PoolStatus;
+import io.tamada.rest.PoolerApi;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class MetersTest {
+
+    private static final String FILE =
+            """
+            scope: shop
+            name: b
+            etcd3: {hosts: "127.0.0.1:1"}
+            restapi: {listen: "127.0.0.1:8008", connect_address: "127.0.0.1:8008"}
+            postgresql:
+              listen: 127.0.0.1:5432
+              connect_address: 127.0.0.1:5432
+              data_dir: /nonexistent/data
+              authentication:
+                superuser: {username: postgres, password: x}
+                replication: {username: replicator, password: x}
+            tamada: {webhooks: {pager: {url: "http://127.0.0.1:1/"}}}
+            """;
+
+    private final AgentSettings settings =
+            ((SettingsResult.Loaded) SettingsReader.read(Map.of("PATRONI_CONFIGURATION", FILE)))
+                    .settings();
+    private final ClusterScene scene = new ClusterScene();
+    private final EventKeeper events = new EventKeeper(() -> settings, (_, _) -> {}, _ -> null);
+    private PoolStatus pooler = pooler("off", "{}");
+    private final Meters meters =
+            new Meters(
+                    () -> settings,
+                    events,
+                    access -> access == PoolerApi.Access.READ_WRITE ? pooler : pooler("off", "{}"),
+                    scene.snapshot());
+
+    private static PoolStatus pooler(String state, String databases) {
+        return Objects.requireNonNull(
+                PoolStatus.parse(
+                        "{\"state\": \"%s\", \"databases\": %s}".formatted(state, databases)));
+    }
+
+    /// The samples without the labels that all of them have.
+    private List<String> samples() {
+        meters.observed(scene.snapshot());
+        return meters.scrape()
+                .lines()
+                .map(
+                        line ->
+                                line.replaceAll(",?(name=\"b\"|scope=\"shop\")", "")
+                                        .replace("{,", "{")
+                                        .replace("{}", ""))
+                .toList();
+    }
+
+    @Test
+    void standbysStayCandidatesWhileThePrimaryIsDown() {
+        assertThat(samples()).contains("tamada_failover_candidates 2.0", "tamada_members 3.0");
+        scene.disconnect("c");
+        assertThat(samples()).contains("tamada_failover_candidates 1.0");
+        scene.change("a", member -> member.withState(MemberState.CRASHED));
+        scene.disconnect("b");
+        assertThat(samples()).contains("tamada_failover_candidates 2.0");
+    }
+
+    @Test
+    void aDecisionOrOperationIsCountedOnceHoweverOftenItIsSeen() {
+        scene.rule = RuleId.RACE_NOT_OURS;
+        scene.postgres =
+                new LocalPostgres(
+                        scene.postgres.directory(),
+                        scene.postgres.process(),
+                        new Operation.Failed(Operation.Kind.REWIND, scene.now(), "no WAL", 1));
+        meters.observed(scene.snapshot());
+        assertThat(samples())
+                .contains(
+                        "tamada_decisions_total{rule=\"E730\"} 1.0",
+                        "tamada_operations_total{operation=\"rewind\",result=\"failed\"} 1.0");
+    }
+
+    @Test
+    void countersAreZeroBeforeTheirFirstEvent() {
+        List<String> samples = samples();
+        assertThat(samples)
+                .contains(
+                        "tamada_operations_total{operation=\"rewind\",result=\"failed\"} 0.0",
+                        "tamada_webhook_deliveries_total{result=\"failed\",webhook=\"pager\"} 0.0",
+                        "tamada_webhook_deliveries_total{result=\"succeeded\",webhook=\"pager\"} 0.0");
+        assertThat(samples)
+                .filteredOn(line -> line.matches("tamada_operations_total.* 0\\.0"))
+                .hasSize(2 * Operation.Kind.values().length);
+        for (RuleId rule : RuleId.values()) {
+            assertThat(samples)
+                    .contains("tamada_decisions_total{rule=\"%s\"} 0.0".formatted(rule.code()));
+        }
+    }
+
+    @Test
+    void dropCountersExistBeforeTheFirstDrop() {
+        meters.delivered("pager", false);
+        assertThat(samples())
+                .contains(
+                        "tamada_webhook_dropped_events_total{reason=\"gone\",webhook=\"pager\"} 0.0",
+                        "tamada_webhook_deliveries_total{result=\"failed\",webhook=\"pager\"} 1.0");
+    }
+
+    @Test
+    void commandsThatCannotBeRecordedAreCounted() {
+        for (int i = 0; i < 1003; i++) {
+            events.commanded(new ConfigChange.Author("me", "POST /reload", 0));
+        }
+        assertThat(samples()).contains("tamada_events_unrecorded_total 3.0");
+    }
+
+    @Test
+    void poolerMetricsExistOnlyWhilePoolingIsOn() {
+        pooler = pooler("paused", "{\"app\": {\"pools_client_waiting\": 4}}");
+        assertThat(samples())
+                .contains(
+                        "tamada_pooler_paused{pooler=\"read-write\"} 1.0",
+                        "pgbouncer_pools_client_waiting{database=\"app\",pooler=\"read-write\"} 4.0");
+        pooler = pooler("off", "{}");
+        assertThat(samples())
+                .noneMatch(
+                        line -> line.startsWith("tamada_pooler") || line.startsWith("pgbouncer"));
+    }
+}

@@ -1,0 +1,234 @@
+package io.tamada.features.observability.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.failover.LeaderChange.Evidence;
+import io.tamada.core.lease.LeaseState;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
+import io.tamada.features.api.ClusterScene;
+import io.tamada.features.observability.events.EventLog;
+import io.tamada.platform.http.WebQuestions.Outcome;
+import io.tamada.rest.control.Body;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What the dashboard says at each step of a change of leader.
+class OverviewTest {
+
+    private static final Outcome ANSWERS = new Outcome.Said(200, "{}");
+    private static final Outcome NO_ANSWER = new Outcome.Nothing("timeout");
+    private static final EventLog NO_EVENTS = EventLog.of("");
+
+    private final ClusterScene scene = new ClusterScene();
+    private final PredecessorTracker tracker = new PredecessorTracker();
+    private final Map<String, Outcome> live =
+            new HashMap<>(Map.of("a", ANSWERS, "b", ANSWERS, "c", ANSWERS));
+    private @Nullable LeaseState lease;
+    private @Nullable EtcdHealth etcd = new EtcdHealth(3, List.of());
+
+    private JsonNode overview() {
+        tracker.observed(scene.view, Evidence.none(0), scene.now());
+        Evidence evidence =
+                Overview.withAnswers(Evidence.none(0), scene.view, live)
+                        .withLease(lease)
+                        .withPredecessor(tracker.predecessor(scene.view, NO_EVENTS, scene.now()));
+        ObjectNode cluster = Body.empty();
+        ArrayNode rows = cluster.putArray("members");
+        scene.view.members().forEach(member -> rows.addObject().put("name", member.name().value()));
+        cluster.putObject("membership")
+                .putArray("nodes")
+                .addObject()
+                .put("id", "0f")
+                .put("name", "c");
+        new Overview(
+                        scene.snapshot(),
+                        NO_EVENTS,
+                        live,
+                        evidence,
+                        etcd,
+                        tracker.primaryIsNew(scene.now()))
+                .addTo(cluster);
+        return cluster;
+    }
+
+    private void expect(String health, String sentence, String... troubled) {
+        JsonNode overview = overview();
+        assertThat(overview.path("sentence").asText()).isEqualTo(sentence);
+        assertThat(overview.path("health").asText()).isEqualTo(health);
+        assertThat(namesWith("trouble")).containsExactly(troubled);
+    }
+
+    private List<String> namesWith(String field) {
+        return overview()
+                .path("members")
+                .valueStream()
+                .filter(row -> row.path(field).isTextual() || row.path(field).asBoolean())
+                .map(row -> row.path("name").asText())
+                .toList();
+    }
+
+    private void leaseRemains(long seconds) {
+        lease =
+                new LeaseState(
+                        ClusterScene.LEASE_ID, Duration.ofSeconds(30), Duration.ofSeconds(seconds));
+    }
+
+    @BeforeEach
+    void aHealthyCluster() {
+        expect("good", "a leads; b, c could take over.");
+    }
+
+    @Test
+    void aFailoverNamesWhoTakesOverAndBlamesNoStandby() {
+        scene.disconnect("b", "c");
+        live.remove("a");
+        expect(
+                "warning",
+                "a holds the lease, but may have failed. If it does not recover, a failover follows and b or c takes over.");
+
+        live.put("a", NO_ANSWER);
+        leaseRemains(2);
+        expect(
+                "critical",
+                "Failover in progress: the leader a is not responding. Unless it recovers, its lease expires within 3 s, and then b or c takes over.",
+                "a");
+        assertThat(namesWith("candidate")).containsExactly("b", "c");
+
+        scene.expireLeader();
+        expect("critical", "Failover in progress: the leader lock is free, and b or c takes over.");
+        scene.elect("b");
+        expect("critical", "Failover in progress: b is the new leader and is being promoted.");
+        scene.change("b", ClusterScene::primary);
+        expect("warning", "Failover in progress: b is the new leader, and c is connecting to it.");
+
+        scene.pass(30);
+        expect("warning", "b leads; nobody could take over. Unhealthy: c.", "c");
+    }
+
+    @Test
+    void theReturnOfTheFailedLeaderDoesNotReopenTheFailover() {
+        scene.elect("b");
+        scene.change("b", ClusterScene::primary);
+        scene.change("a", _ -> ClusterScene.standby("a").withState(MemberState.STARTING));
+        expect("warning", "b leads; c could take over. Unhealthy: a.", "a");
+    }
+
+    @Test
+    void anUnreachableLeaderThatRenewsItsLeaseIsNoFailoverYet() {
+        live.put("a", NO_ANSWER);
+        leaseRemains(25);
+        expect(
+                "critical",
+                "a holds the lease, but its agent does not answer (timeout). If it does not recover, a failover follows and b or c takes over.",
+                "a");
+
+        leaseRemains(18);
+        assertThat(overview().at("/leader_change/phase").asText()).isEqualTo("lease_expiry");
+    }
+
+    @Test
+    void aSwitchoverIsShownAsPlannedFromStartToEnd() {
+        scene.view = scene.view.withFailover(new FailoverRequest("a", "c", null, null, 11));
+        expect("warning", "Switchover in progress: a is stepping down, and c takes over.");
+        scene.change(
+                "a", member -> member.withState(MemberState.STOPPED).withRole(MemberRole.REPLICA));
+        scene.disconnect("b", "c");
+        expect("warning", "Switchover in progress: a is stepping down, and c takes over.");
+        scene.view = scene.view.withLeader(null);
+        expect("warning", "Switchover in progress: the leader lock is free, and c takes over.");
+        scene.elect("c");
+        expect("warning", "Switchover in progress: c is the new leader and is being promoted.");
+        scene.change("c", ClusterScene::primary);
+        scene.view = scene.view.withFailover(null);
+        expect(
+                "warning",
+                "Switchover in progress: c is the new leader, and a, b are connecting to it.");
+
+        scene.change("a", _ -> ClusterScene.standby("a"));
+        scene.change("b", _ -> ClusterScene.standby("b"));
+        expect("good", "c leads; a, b could take over.");
+    }
+
+    @Test
+    void aLeaderThatDiesDuringASwitchoverMakesItAFailover() {
+        scene.view = scene.view.withFailover(new FailoverRequest("a", "c", null, null, 11));
+        assertThat(overview().at("/leader_change/kind").asText()).isEqualTo("switchover");
+        scene.expireLeader();
+        assertThat(overview().at("/leader_change/kind").asText()).isEqualTo("failover");
+    }
+
+    @Test
+    void theShutdownOfTheLeaderIsASwitchover() {
+        live.put("a", new Outcome.Said(200, "{\"tamada\": {\"rule\": {\"code\": \"X910\"}}}"));
+        scene.change("a", member -> member.withState(MemberState.STOPPING));
+        expect("warning", "Switchover in progress: a is shutting down, and b or c takes over.");
+    }
+
+    @Test
+    void aScheduledSwitchoverIsNotInProgress() {
+        scene.view = scene.view.withFailover(new FailoverRequest("a", "c", "later", 5000L, 11));
+        expect("good", "a leads; b, c could take over.");
+    }
+
+    @Test
+    void aRestartOfThePrimaryBlamesNoStandby() {
+        scene.change("a", member -> member.withState(MemberState.STARTING));
+        scene.disconnect("b", "c");
+        expect(
+                "critical",
+                "a holds the lease, but its server is starting. If it does not recover, a failover follows and b or c takes over.",
+                "a");
+        scene.change("a", member -> member.withState(MemberState.RUNNING));
+        expect("good", "a leads; b, c could take over.");
+        assertThat(namesWith("waiting")).containsExactly("b", "c");
+    }
+
+    @Test
+    void aStandbyThatDoesNotStreamFromAHealthyLeaderIsUnhealthy() {
+        scene.disconnect("c");
+        expect("warning", "a leads; b could take over. Unhealthy: c.", "c");
+    }
+
+    @Test
+    void noTakeoverIsPromisedWithoutAnEligibleStandbyOrWhilePaused() {
+        scene.expireLeader();
+        scene.change("b", member -> member.withWhyNot("it is too far behind"));
+        expect("critical", "Failover in progress: the leader lock is free, and c takes over.");
+
+        var running = scene.view;
+        scene.view = running.withConfig(ClusterConfig.DEFAULTS.withPause(true));
+        expect("critical", "Nobody leads, and the cluster is paused.");
+
+        scene.view = running;
+        scene.change("c", (Member member) -> member.withState(MemberState.CRASHED));
+        expect(
+                "critical",
+                "Nobody leads, and no member is eligible yet (b: it is too far behind; c: its server is crashed).",
+                "c");
+    }
+
+    @Test
+    void etcdIsNotGoodWhileAVoterIsDownOrUnchecked() {
+        etcd = new EtcdHealth(3, List.of("0f"));
+        expect(
+                "warning",
+                "a leads; b, c could take over. Voting etcd members that answer: 2 of 3. Unreachable: c. etcd cannot tolerate another failure.");
+        assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("warning");
+        etcd = null;
+        assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("info");
+        scene.storeFailure = "timeout";
+        assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("critical");
+    }
+}

@@ -1,0 +1,63 @@
+package io.tamada.features.observability.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tamada.core.time.Monotonic;
+import java.net.InetAddress;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class ProxiesTest {
+
+    private static final InetAddress PROXY = InetAddress.ofLiteral("10.0.1.1");
+    private static final String STATE =
+            "UP; name=primary/member1; node=lb; weight=1/1; scur=3/7; qcur=0";
+
+    private final Proxies proxies = new Proxies();
+
+    private static Monotonic at(int seconds) {
+        return new Monotonic(Duration.ofSeconds(seconds).toNanos());
+    }
+
+    private ArrayNode list(int seconds) {
+        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+        proxies.write(list, at(seconds));
+        return list;
+    }
+
+    @Test
+    void aProxyIsListedWithItsIntervalAndItsStateUntilItStopsChecking() {
+        proxies.checked(PROXY, STATE, at(0));
+        proxies.checked(PROXY, STATE, at(2));
+        proxies.checked(PROXY, "", at(4));
+
+        assertThat(list(5).toString())
+                .isEqualTo(
+                        """
+                        [{"address":"10.0.1.1","age_ms":1000,"checks":3,"interval_ms":2000,\
+                        "haproxy":{"node":"lb","routes":true,"sessions":7}}]""");
+        assertThat(list(65)).isEmpty();
+    }
+
+    @Test
+    void theCountStartsAgainAfterALongSilence() {
+        proxies.checked(PROXY, STATE, at(0));
+        proxies.checked(PROXY, "", at(100));
+
+        assertThat(list(100).toString())
+                .isEqualTo("[{\"address\":\"10.0.1.1\",\"age_ms\":0,\"checks\":1}]");
+    }
+
+    @Test
+    void expiredClientsMakeRoomEvenIfNobodyHasReadTheList() {
+        for (int client = 0; client < Proxies.MAX_PROXIES; client++) {
+            proxies.checked(InetAddress.ofLiteral("10.9.9." + client), "", at(0));
+        }
+
+        proxies.checked(PROXY, STATE, at(61));
+
+        assertThat(list(61).findValuesAsText("address")).containsExactly("10.0.1.1");
+    }
+}

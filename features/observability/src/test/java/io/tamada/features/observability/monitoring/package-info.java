@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.observability.monitoring;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,81 @@
+package io.tamada.features.pooler;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.MemberApi;
+import io.tamada.core.member.Member;
+import io.tamada.rest.PoolerApi;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One pooler of a member, as its agent tells it.
+///
+/// @param status null where the agent does not answer, or runs no poolers: a Patroni, an older
+///     Tamada.
+public record MemberPooler(Member member, PoolerApi.Access access, @Nullable PoolStatus status) {
+
+    public static List<MemberPooler> ask(MemberApi api, List<Member> members) {
+        return members.stream()
+                .flatMap(
+                        member ->
+                                Stream.of(PoolerApi.Access.values())
+                                        .map(
+                                                access ->
+                                                        new MemberPooler(
+                                                                member,
+                                                                access,
+                                                                PoolStatus.parse(
+                                                                        api.get(
+                                                                                        member,
+                                                                                        access
+                                                                                                .path())
+                                                                                .text()))))
+                .toList();
+    }
+
+    /// Returns one line for each member that could not run its poolers. A member that does not
+    /// answer, or runs a release without this check, is not listed.
+    public static List<String> missingRequirements(MemberApi api, List<Member> members) {
+        List<String> missing = new ArrayList<>();
+        for (Member member : members.stream().filter(Member::isTamada).toList()) {
+            JsonNode answer =
+                    api.send(member, "POST", "/pooler", "{\"step\": \"requirements\"}").json();
+            if (answer != null && answer.hasNonNull("missing")) {
+                missing.add(member.name() + ": " + answer.path("missing").asText());
+            }
+        }
+        return missing;
+    }
+
+    public static List<String> warnings(List<MemberPooler> poolers) {
+        List<PoolStatus> statuses =
+                poolers.stream().map(MemberPooler::status).filter(Objects::nonNull).toList();
+        List<String> warnings = new ArrayList<>();
+        statuses.forEach(status -> warnings.addAll(status.warnings()));
+        String mixed =
+                PgBouncerRelease.incompatibility(
+                        statuses.stream().map(PoolStatus::version).toList());
+        if (mixed != null) {
+            warnings.add(mixed);
+        }
+        return warnings.stream().distinct().toList();
+    }
+
+    public String name() {
+        return member.name() + " " + access.word() + " pooler";
+    }
+
+    public boolean isIn(PoolStatus.State state) {
+        return status != null && status.state() == state && status.trouble().isEmpty();
+    }
+
+    public String trouble() {
+        return status == null ? "its agent does not answer, or knows no poolers" : status.trouble();
+    }
+
+    public long clients() {
+        return status == null ? 0 : status.clients();
+    }
+}

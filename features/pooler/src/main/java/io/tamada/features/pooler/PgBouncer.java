@@ -1,0 +1,360 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.postgres.Upstream;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.supervision.LaterSignal;
+import io.tamada.platform.supervision.SupervisedProcess;
+import io.tamada.platform.supervision.SupervisedProgram;
+import io.tamada.platform.supervision.Supervisor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// One PgBouncer process: its files, and the commands that it is given.
+final class PgBouncer implements SupervisedProgram, PoolerProcess {
+
+    private static final Duration LOGINS_END = Duration.ofMillis(500);
+    private static final Duration STOPS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
+
+    private final Path directory;
+    private final Path ini;
+    private final int port;
+    private final Console console;
+    private final Supervisor companion;
+    private volatile @Nullable PoolerConfig config;
+    private volatile @Nullable Runnable expiry;
+    private long expiryNanos;
+    private boolean reloadDue;
+    private @Nullable PoolLimits limits;
+
+    /// The values of the limits that the process with `appliedPid` is known to have.
+    private final Map<String, String> applied = new HashMap<>();
+
+    private long appliedPid;
+
+    PgBouncer(Path directory, int port) {
+        this.directory = directory;
+        this.ini = directory.resolve("pgbouncer.ini");
+        this.port = port;
+        this.console = new Console(directory.resolveSibling(".s.PGSQL." + port));
+        this.companion = new Supervisor(this, directory.resolve("pgbouncer.log"));
+    }
+
+    /// Takes up the process of an earlier agent, which may have left it paused.
+    void adopt() throws IOException {
+        companion.start();
+        SupervisedProcess process = companion.process();
+        if (process != null) {
+            var _ = PosixKill.signal(process.pid(), PosixKill.SIGUSR2);
+        }
+    }
+
+    Supervisor companion() {
+        return companion;
+    }
+
+    @Override
+    public int port() {
+        return port;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return companion.isRunning();
+    }
+
+    @Override
+    public @Nullable String startFailure() {
+        return companion.complaint();
+    }
+
+    @Override
+    public boolean pointsAt(Upstream server) throws IOException {
+        String text = DurableFiles.readOrNull(ini);
+        return text != null && text.contains(PoolerConfig.pointingAt(server));
+    }
+
+    @Override
+    public synchronized void configure(PoolerConfig next, PoolRoute route) throws IOException {
+        if (config == null || !config.settings().equals(next.settings())) {
+            limits = PoolLimits.configured(next.settings());
+        }
+        config = next;
+        writeFiles(next, route);
+        if (reloadDue && companion.isRunning()) {
+            if (expiry == null) {
+                finishLogins();
+            }
+            applied.clear();
+            var _ = console.ask("RELOAD");
+            applied.putAll(PoolLimits.configured(next.settings()).settings());
+            applyLimits();
+        }
+        reloadDue = false;
+        companion.keepRunning();
+    }
+
+    private void writeFiles(PoolerConfig next, PoolRoute route) throws IOException {
+        try {
+            Files.createDirectories(directory);
+            reloadDue |= PoolerFiles.write(directory.resolve("users.txt"), next.users());
+            reloadDue |= PoolerFiles.write(directory.resolve("hba.conf"), next.hba(route));
+            reloadDue |=
+                    PoolerFiles.write(
+                            ini,
+                            next.ini(Objects.requireNonNull(directory.getParent()), port, route));
+        } catch (IOException failure) {
+            // It would keep its clients waiting for a former server, or apply former rules.
+            companion.stop();
+            throw new IOException(
+                    "PgBouncer is stopped, because its configuration cannot be written: "
+                            + FileFailure.text(failure),
+                    failure);
+        }
+    }
+
+    @Override
+    public synchronized void pause(Duration limit, boolean serverLives) throws IOException {
+        SupervisedProcess process = companion.process();
+        if (process == null || limits == null) {
+            return;
+        }
+        boolean paused = expiry != null && System.nanoTime() - expiryNanos < 0;
+        // Every moment counts after a death: the clients that come meanwhile fail.
+        if (!paused && !serverLives) {
+            console.tell("PAUSE");
+        }
+        expiryNanos = System.nanoTime() + limit.toNanos();
+        // SIGHUP takes back what was SET, and SIGUSR2 resumes.
+        expireBy(LaterSignal.arm(process.pid(), "HUP USR2", limit));
+        limits = limits.withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
+        try {
+            if (!paused && serverLives) {
+                finishLogins();
+                console.tell("PAUSE");
+            }
+        } finally {
+            applyLimits();
+        }
+    }
+
+    @Override
+    public boolean isPaused() {
+        return expiry != null;
+    }
+
+    @Override
+    public synchronized void resume() throws IOException {
+        if (expiry != null && companion.isRunning()) {
+            if (System.nanoTime() - expiryNanos < 0) {
+                // A new client then waits for a real login. Otherwise it would get the cached error
+                // of a client whose password has changed. The pause has closed the connections.
+                console.tell("RECONNECT");
+            } else {
+                applied.clear();
+            }
+            console.tell("RESUME");
+        }
+        expireBy(null);
+    }
+
+    @Override
+    public synchronized void limit(PoolLimits next) throws IOException {
+        if (!isPaused()) {
+            limits = next;
+            applyLimits();
+        }
+    }
+
+    private void applyLimits() throws IOException {
+        SupervisedProcess process = companion.process();
+        if (process == null || limits == null) {
+            return;
+        }
+        if (process.pid() != appliedPid) {
+            applied.clear();
+            appliedPid = process.pid();
+        }
+        for (Map.Entry<String, String> setting : limits.settings().entrySet()) {
+            set(setting.getKey(), setting.getValue());
+        }
+    }
+
+    private void set(String name, String value) throws IOException {
+        if (!value.equals(applied.remove(name))) {
+            var _ = console.ask("SET %s = '%s'".formatted(name, value));
+        }
+        applied.put(name, value);
+    }
+
+    @Override
+    public synchronized void reconnect(String database) throws IOException {
+        if (!isPaused()) {
+            try {
+                finishLogins();
+                var _ = console.ask("RECONNECT " + quoted(database));
+            } finally {
+                applyLimits();
+            }
+        }
+    }
+
+    @Override
+    public synchronized void disconnect(String database) throws IOException {
+        if (!isPaused()) {
+            // KILL also pauses the database.
+            console.tell("KILL " + quoted(database));
+            console.tell("RESUME " + quoted(database));
+        }
+    }
+
+    private static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    @Override
+    public List<PoolUsage> pools() throws IOException {
+        return show("POOLS").stream().map(PoolUsage::of).toList();
+    }
+
+    private synchronized void expireBy(@Nullable Runnable next) {
+        Runnable before = expiry;
+        if (before != null) {
+            before.run();
+        }
+        expiry = next;
+    }
+
+    /// PgBouncer takes a login that a pause or a reload breaks off for a failed one, and turns
+    /// clients away until the next succeeds.
+    /// So pools that have a connection begin no further one.
+    private void finishLogins() throws IOException {
+        set("default_pool_size", "1");
+        var _ = awaitNoServer(server -> "new".equals(server.get("state")), LOGINS_END);
+    }
+
+    @Override
+    public boolean drainsWithin(Duration time) throws IOException {
+        return awaitNoServer(_ -> true, time);
+    }
+
+    private boolean awaitNoServer(Predicate<Map<String, String>> which, Duration time)
+            throws IOException {
+        long end = System.nanoTime() + time.toNanos();
+        while (show("SERVERS").stream().anyMatch(which)) {
+            if (System.nanoTime() - end > 0) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
+        return true;
+    }
+
+    /// Releases before 1.24 can only disconnect all clients of a database.
+    @Override
+    public void dropFormerServer() throws IOException {
+        Set<@Nullable String> stuck = new HashSet<>();
+        show("SERVERS").stream()
+                .filter(server -> "1".equals(server.get("close_needed")))
+                .forEach(server -> stuck.add(server.get("ptr")));
+        Set<String> commands = new LinkedHashSet<>();
+        for (Map<String, String> client :
+                stuck.isEmpty() ? List.<Map<String, String>>of() : show("CLIENTS")) {
+            if (stuck.contains(client.get("link"))) {
+                String database = quoted(client.getOrDefault("database", ""));
+                commands.addAll(
+                        config != null && config.release().killsSingleClients()
+                                ? List.of("KILL_CLIENT " + client.get("id"))
+                                : List.of("KILL " + database, "RESUME " + database));
+            }
+        }
+        for (String command : commands) {
+            console.tell(command);
+        }
+    }
+
+    /// Without the console's own rows; none while it does not run.
+    List<Map<String, String>> show(String what) throws IOException {
+        return companion.isRunning()
+                ? console.ask("SHOW " + what).stream()
+                        .filter(row -> !"pgbouncer".equals(row.get("database")))
+                        .toList()
+                : List.of();
+    }
+
+    void stop() throws InterruptedException {
+        expireBy(null);
+        var _ = companion.stopWithin(STOPS_WITHIN);
+        console.close();
+    }
+
+    @Override
+    public String name() {
+        return "PgBouncer on " + port;
+    }
+
+    @Override
+    public String executable() {
+        return "pgbouncer";
+    }
+
+    @Override
+    public String ownArgument() {
+        return ini.toString();
+    }
+
+    /// PgBouncer would make do with those of its addresses that are free.
+    @Override
+    public @Nullable List<String> prepare() throws IOException {
+        if (config == null) {
+            return null;
+        }
+        for (String host : config.listen()) {
+            try (ServerSocket probe = new ServerSocket()) {
+                probe.bind(
+                        host.equals("*")
+                                ? new InetSocketAddress(port)
+                                : new InetSocketAddress(host, port));
+            } catch (IOException taken) {
+                throw new IOException(
+                        "port %d is not free: stop what listens there (systemctl disable --now pgbouncer), or set tamada.pooler.port"
+                                .formatted(port),
+                        taken);
+            }
+        }
+        return List.of(config.release().program().toString(), ini.toString());
+    }
+
+    @Override
+    public @Nullable String look(@Nullable SupervisedProcess running) {
+        return null;
+    }
+
+    /// From 1.23 on SIGTERM waits until all clients have left.
+    @Override
+    public void beforeStop(SupervisedProcess running) {
+        try {
+            console.tell("PAUSE");
+            var _ = drainsWithin(Duration.ofSeconds(1));
+            var _ = console.ask("SHUTDOWN");
+        } catch (IOException ended) {
+            // It does not answer SHUTDOWN; signals follow in any case.
+        }
+    }
+}

@@ -1,0 +1,247 @@
+package io.tamada.features.pooler;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.order.PoolerPause;
+import io.tamada.core.port.Poolers;
+import io.tamada.core.port.TimeSource;
+import io.tamada.core.time.Monotonic;
+import io.tamada.postgres.pooler.LongTransactions;
+import io.tamada.postgres.pooler.PooledServer;
+import io.tamada.rest.control.Body;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Pauses the poolers of all members before this member's server is stopped, and tells afterwards
+/// what their clients have noticed.
+public final class PlannedPause implements Poolers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PlannedPause.class);
+    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(1);
+
+    private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
+
+    private static final String REFUSED = "The poolers were not paused, because ";
+    private static final String NEXT_STEPS =
+            " Run tamada switchover or tamada restart with --wait TIME to wait for a moment without"
+                    + " such transactions, or with --abort-transactions to proceed and abort them"
+                    + " (REST: \"wait\": \"60s\", \"abort_transactions\": true).";
+
+    private final MemberName self;
+    private final PoolerPeers peers;
+    private final LongTransactions transactions;
+    private final TimeSource clock;
+    private final Runnable wake;
+    private volatile @Nullable Snapshot turn;
+    private volatile @Nullable Attempt attempt;
+    private volatile @Nullable PoolerPause answer;
+
+    /// @param wake wakes the loop.
+    public PlannedPause(
+            MemberName self,
+            PoolerPeers peers,
+            PooledServer server,
+            TimeSource clock,
+            Runnable wake) {
+        this.self = self;
+        this.peers = peers;
+        this.transactions = new LongTransactions(server.settings(), server.sessions());
+        this.clock = clock;
+        this.wake = wake;
+    }
+
+    @Override
+    public void pause(Monotonic occasion, boolean abortTransactions) {
+        Snapshot now = turn;
+        if (now != null
+                && now.view() != null
+                && (attempt == null || !attempt.occasion.equals(occasion))) {
+            Attempt next =
+                    new Attempt(
+                            occasion,
+                            now.view().members().stream().filter(Member::isTamada).toList(),
+                            now.config().pooling().pauseBudget(),
+                            now.postgres().isPrimary(),
+                            abortTransactions,
+                            isRetry(occasion));
+            attempt = next;
+            Thread.ofPlatform().name("pooler-pause").daemon().start(next::run);
+        }
+    }
+
+    /// A request that waits makes an attempt every second, and only its first refusal is logged.
+    private boolean isRetry(Monotonic occasion) {
+        PoolerPause last = answer;
+        return last != null
+                && last.refusal() != null
+                && occasion.isBefore(last.at().plus(RETRY_WINDOW));
+    }
+
+    @Override
+    public @Nullable PoolerPause observe() {
+        return answer;
+    }
+
+    /// Called by the loop's thread, after each turn.
+    public void observed(Snapshot now) {
+        turn = now;
+        Attempt last = attempt;
+        if (last != null && now.postgres().isDown()) {
+            last.ended("stop");
+        }
+        if (last != null && last.leads && now.lease() instanceof LeaderLease.HeldByOther) {
+            last.ended("election");
+        }
+    }
+
+    /// Of the pause that was asked for within this time, once it has ended; empty when there was
+    /// none.
+    String story(Duration within) {
+        Attempt last = attempt;
+        return last == null || last.occasion.plus(within).plus(ANSWERS_WITHIN).isBefore(clock.now())
+                ? ""
+                : last.story.join();
+    }
+
+    private final class Attempt {
+
+        private final Monotonic occasion;
+        private final List<Member> members;
+        private final Duration budget;
+        private final boolean leads;
+        private final boolean abortTransactions;
+        private final boolean repeatsRefusal;
+        private final CompletableFuture<String> story = new CompletableFuture<>();
+        private final Map<String, Long> phases = new LinkedHashMap<>();
+        private Monotonic phaseBegan;
+
+        Attempt(
+                Monotonic occasion,
+                List<Member> members,
+                Duration budget,
+                boolean leads,
+                boolean abortTransactions,
+                boolean repeatsRefusal) {
+            this.occasion = occasion;
+            this.members = members;
+            this.budget = budget;
+            this.leads = leads;
+            this.abortTransactions = abortTransactions;
+            this.repeatsRefusal = repeatsRefusal;
+            this.phaseBegan = occasion;
+        }
+
+        synchronized void ended(String phase) {
+            Monotonic now = clock.now();
+            if (phases.putIfAbsent(phase, phaseBegan.until(now).toMillis()) == null) {
+                phaseBegan = now;
+            }
+        }
+
+        void run() {
+            String told = tell();
+            if (told.startsWith(REFUSED) && repeatsRefusal) {
+                LOG.debug("{}", told);
+            } else {
+                LOG.info("{}", told);
+            }
+            story.complete(told.startsWith(REFUSED) ? told + NEXT_STEPS : told);
+        }
+
+        private String tell() {
+            // A member that is silent, or slow with its first command, must not make the pause
+            // longer.
+            Map<Member, JsonNode> reports =
+                    peers.ask(members, step("check"), ANSWERS_WITHIN.multipliedBy(2));
+            List<Member> there = List.copyOf(reports.keySet());
+            boolean mayRefuse = leads && !abortTransactions;
+            List<String> old = mayRefuse ? longTransactions(reports) : List.of();
+            if (!old.isEmpty()) {
+                return refuse(old);
+            }
+            ended("preparation");
+            Map<Member, JsonNode> paused =
+                    peers.ask(there, step("pause"), budget.plus(ANSWERS_WITHIN));
+            boolean drained =
+                    paused.values().stream().allMatch(said -> said.path("drained").asBoolean());
+            if (mayRefuse && !drained) {
+                var _ = peers.ask(there, step("resume"), ANSWERS_WITHIN);
+                return refuse(longTransactions(peers.ask(there, step("check"), ANSWERS_WITHIN)));
+            }
+            ended("pause");
+            decide(null);
+            Collection<JsonNode> waits =
+                    peers.ask(
+                                    List.copyOf(paused.keySet()),
+                                    step("await"),
+                                    Pool.OUTAGE.plus(ANSWERS_WITHIN))
+                            .values();
+            String missed =
+                    members.stream()
+                            .filter(member -> !paused.containsKey(member))
+                            .map(member -> member.name().value())
+                            .collect(Collectors.joining(", "));
+            return summary(waits)
+                    + (drained ? "" : " Queries that outlasted the pause were cut off.")
+                    + (missed.isEmpty()
+                            ? ""
+                            : " The poolers of " + missed + " could not be paused.");
+        }
+
+        private List<String> longTransactions(Map<Member, JsonNode> reports) {
+            return PooledBackends.among(transactions.olderThan(budget), reports.values());
+        }
+
+        private synchronized String summary(Collection<JsonNode> waits) {
+            if (!waits.stream().allMatch(said -> said.has("waited_ms"))) {
+                return "Pooled clients still wait for a server.";
+            }
+            ended(
+                    !leads
+                            ? "moving readers"
+                            : phases.containsKey("election") ? "promotion" : "start");
+            return "Pooled clients that waited: %d, for up to %d ms. Phases in ms: %s."
+                    .formatted(
+                            waits.stream().mapToLong(said -> said.path("clients").asLong()).sum(),
+                            waits.stream()
+                                    .mapToLong(said -> said.path("waited_ms").asLong())
+                                    .max()
+                                    .orElse(0),
+                            phases.entrySet().stream()
+                                    .map(phase -> phase.getKey() + " " + phase.getValue())
+                                    .collect(Collectors.joining(", ")));
+        }
+
+        private String refuse(List<String> transactions) {
+            String why =
+                    "transactions of pooled clients exceed tamada.pooling.pause_budget (%d ms)"
+                                    .formatted(budget.toMillis())
+                            + (transactions.isEmpty()
+                                    ? ""
+                                    : ": " + String.join("; ", transactions));
+            decide(why);
+            return REFUSED + why + ".";
+        }
+
+        private void decide(@Nullable String refusal) {
+            answer = new PoolerPause(occasion, clock.now(), refusal);
+            wake.run();
+        }
+
+        private ObjectNode step(String name) {
+            return Body.empty().put("step", name).put("member", self.value());
+        }
+    }
+}

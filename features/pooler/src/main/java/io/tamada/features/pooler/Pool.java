@@ -1,0 +1,299 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.port.TimeSource;
+import io.tamada.core.time.Monotonic;
+import io.tamada.postgres.pooler.ClientRules;
+import io.tamada.postgres.pooler.TargetWatch;
+import io.tamada.rest.PoolerApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps one PgBouncer pointed at the right server, and paused while that one takes no clients.
+///
+/// A planned pause only begins this early. Nobody has to end it: the stop of the server turns it
+/// into the pause of any outage, which lasts until a server has let the agent in.
+final class Pool {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
+
+    /// Beside the budget: from the end of the last transaction to the stop of the server.
+    private static final Duration UNTIL_STOP = Duration.ofSeconds(3);
+
+    /// Beside the ttl. After that clients get errors.
+    static final Duration OUTAGE = Duration.ofSeconds(20);
+
+    /// Readers do not follow every standby that connects anew.
+    private static final Duration READERS_STAY = Duration.ofSeconds(10);
+
+    private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(2);
+
+    /// A pause that has ended.
+    record Waited(Duration time, long clients) {
+        static final Waited NOT = new Waited(Duration.ZERO, 0);
+    }
+
+    private final PoolerApi.Access access;
+    private final MemberName self;
+    private final PoolerProcess bouncer;
+    private final TimeSource clock;
+    private final BiFunction<PoolTarget, TargetWatch.Inspector, TargetWatch> watches;
+    private final Runnable wake;
+    private final Map<MemberName, Monotonic> shunnedUntil = new HashMap<>();
+
+    private @Nullable PoolTarget target;
+    private @Nullable TargetWatch watch;
+    private @Nullable PoolGovernor governor;
+    private @Nullable PoolerConfig written;
+    private @Nullable PoolRoute writtenRoute;
+
+    /// The rules of the former target stay in effect until the next one has reported its own.
+    private @Nullable ClientRules targetRules;
+
+    private CancelPeers peers = CancelPeers.NONE;
+    private Monotonic pointedAt;
+    private Monotonic bestAt;
+    private @Nullable Monotonic pausedAt;
+    private Monotonic expiry;
+    private boolean planned;
+    private boolean dropDue;
+    private Waited waited = Waited.NOT;
+
+    /// @param wake is called when [#follow] has new work.
+    Pool(
+            PoolerApi.Access access,
+            MemberName self,
+            PoolerProcess bouncer,
+            TimeSource clock,
+            BiFunction<PoolTarget, TargetWatch.Inspector, TargetWatch> watches,
+            Runnable wake) {
+        this.access = access;
+        this.self = self;
+        this.bouncer = bouncer;
+        this.clock = clock;
+        this.watches = watches;
+        this.wake = wake;
+        this.pointedAt = clock.now();
+        this.bestAt = pointedAt;
+        this.expiry = pointedAt;
+    }
+
+    PoolerProcess bouncer() {
+        return bouncer;
+    }
+
+    /// One step towards what the cluster is now.
+    synchronized void follow(ClusterView view, Duration ttl, PoolerConfig config)
+            throws IOException {
+        boolean ended = watch != null && watch.hasEnded();
+        if (ended) {
+            pause(ttl.plus(OUTAGE), false);
+        }
+        PoolTarget next =
+                access == PoolerApi.Access.READ_WRITE
+                        ? PoolTarget.of(access, view, self, Set.of())
+                        : forReaders(view, ended);
+        if (next != null && !next.equals(target)) {
+            // Readers may finish what they do on a server that is still there.
+            if (!bouncer.pointsAt(next.server())
+                    && (access == PoolerApi.Access.READ_WRITE || isGone(view))) {
+                dropDue = true;
+                if (pausedAt == null || planned) {
+                    pause(ttl.plus(OUTAGE), false);
+                }
+            }
+            point(next);
+        }
+        // Checked first, so that the pause does not end before the server's rules are applied.
+        boolean available = trouble() == null;
+        configure(view, config);
+        if ((!planned && available) || clock.now().isAtOrAfter(expiry)) {
+            resume();
+        }
+        if (dropDue && pausedAt == null) {
+            bouncer.dropFormerServer();
+            dropDue = false;
+        }
+    }
+
+    private void configure(ClusterView view, PoolerConfig config) throws IOException {
+        if (target == null || governor == null) {
+            return;
+        }
+        governor.configure(config, view.members().size());
+        if (governor.rules() != null) {
+            targetRules = governor.rules();
+        }
+        peers = peers.updated(view.members(), self, access);
+        // While nobody holds the leader lock, the former leader may still be a primary.
+        boolean writable =
+                view.leader() == null
+                        ? writtenRoute == null || writtenRoute.writable()
+                        : view.leader().name().equals(target.member())
+                                && (view.config() == null || !view.config().standbyCluster());
+        PoolRoute route = new PoolRoute(target, writable, targetRules, peers);
+        if (config.equals(written) && route.equals(writtenRoute)) {
+            return;
+        }
+        try {
+            written = null;
+            bouncer.configure(config, route);
+        } catch (IOException failure) {
+            if (!bouncer.isRunning()) {
+                // No client waits any more, and a switchover must not wait for this pooler.
+                resume();
+            }
+            throw failure;
+        }
+        written = config;
+        writtenRoute = route;
+    }
+
+    private boolean isGone(ClusterView view) {
+        return target != null && view.member(target.member()) == null;
+    }
+
+    private @Nullable PoolTarget forReaders(ClusterView view, boolean ended) {
+        Monotonic now = clock.now();
+        boolean fails =
+                ended
+                        || isGone(view)
+                        || (trouble() != null && now.isAtOrAfter(pointedAt.plus(CONNECTS_WITHIN)));
+        if (target != null && fails) {
+            shunnedUntil.put(target.member(), now.plus(READERS_STAY));
+        }
+        shunnedUntil.values().removeIf(now::isAtOrAfter);
+        PoolTarget best = PoolTarget.of(access, view, self, shunnedUntil.keySet());
+        if (target == null
+                || fails
+                || target.equals(best)
+                || (!planned && now.isAtOrAfter(bestAt.plus(READERS_STAY)))) {
+            bestAt = now;
+            return best;
+        }
+        return target;
+    }
+
+    private void point(PoolTarget next) {
+        forget();
+        target = next;
+        governor = new PoolGovernor(bouncer, clock, wake);
+        watch = watches.apply(next, governor);
+        pointedAt = clock.now();
+        LOG.info("the {} pooler points at {}", access.word(), next.member());
+    }
+
+    synchronized void forget() {
+        if (watch != null) {
+            watch.close();
+        }
+        watch = null;
+        governor = null;
+        target = null;
+        written = null;
+        writtenRoute = null;
+    }
+
+    private @Nullable String trouble() {
+        if (watch == null || target == null) {
+            return "it has no server to point at";
+        }
+        String trouble = watch.trouble();
+        return trouble != null ? target.member() + ": " + trouble : null;
+    }
+
+    private void pause(Duration limit, boolean beforeStop) throws IOException {
+        pausedAt = Objects.requireNonNullElseGet(pausedAt, clock::now);
+        expiry = clock.now().plus(limit);
+        planned = beforeStop;
+        bouncer.pause(limit, beforeStop);
+    }
+
+    private void resume() throws IOException {
+        if (pausedAt != null) {
+            long clients = bouncer.pools().stream().mapToLong(PoolUsage::waiting).sum();
+            bouncer.resume();
+            waited = new Waited(pausedAt.until(clock.now()), clients);
+            pausedAt = null;
+            planned = false;
+            notifyAll();
+            if (clients > 0) {
+                LOG.info(
+                        "{} clients of the {} pooler go on after {} ms",
+                        clients,
+                        access.word(),
+                        waited.time().toMillis());
+            }
+        }
+    }
+
+    /// @return whether it points at the server that is to stop, and has paused.
+    synchronized boolean pauseFor(String member, Duration budget) throws IOException {
+        waited = Waited.NOT;
+        if (target == null || !target.member().value().equals(member)) {
+            return false;
+        }
+        pause(budget.plus(UNTIL_STOP), true);
+        return true;
+    }
+
+    /// The stop is called off.
+    synchronized void callOff(String member) {
+        planned &= target != null && !target.member().value().equals(member);
+    }
+
+    /// Null when it is still paused at the end of this time.
+    synchronized @Nullable Waited awaitResume(Duration time) throws InterruptedException {
+        Monotonic end = clock.now().plus(time);
+        while (pausedAt != null && clock.now().isBefore(end)) {
+            wait(Math.max(1, clock.now().until(end).toMillis()));
+        }
+        return pausedAt == null ? waited : null;
+    }
+
+    synchronized PoolStatus status(
+            PoolerConfig config,
+            int members,
+            List<String> setupWarnings,
+            Map<String, Map<String, Long>> figures) {
+        boolean runs = bouncer.isRunning();
+        String trouble =
+                runs || target == null
+                        ? trouble()
+                        : Objects.requireNonNullElse(
+                                bouncer.startFailure(), "PgBouncer is being started");
+        PoolStatus.State state =
+                runs && pausedAt != null
+                        ? PoolStatus.State.PAUSED
+                        : trouble == null
+                                        || (runs
+                                                && watch != null
+                                                && clock.now()
+                                                        .isBefore(pointedAt.plus(CONNECTS_WITHIN)))
+                                ? PoolStatus.State.SERVING
+                                : PoolStatus.State.FAILING;
+        List<String> warnings =
+                new ArrayList<>(
+                        config.warnings(members, governor == null ? 0 : governor.poolsInUse()));
+        setupWarnings.forEach(warning -> warnings.add(self + ": " + warning));
+        return new PoolStatus(
+                state,
+                bouncer.port(),
+                target == null ? "" : target.member().value(),
+                Objects.requireNonNullElse(trouble, ""),
+                config.release().version(),
+                warnings,
+                figures);
+    }
+}

@@ -1,0 +1,42 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.cluster.PoolingSettings;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The settings that the agent adjusts in a running PgBouncer. They are changed with `SET`, because
+/// a reload closes all server connections in releases before 1.24.
+record PoolLimits(
+        int size, int reserve, Duration idleTimeout, Duration lifetime, Duration waitTimeout) {
+
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+    static final Duration LIFETIME = Duration.ofHours(1);
+    static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
+
+    /// The limits while the server has enough free connection slots.
+    static PoolLimits configured(PoolingSettings settings) {
+        return new PoolLimits(
+                settings.poolSize(), settings.reserve(), IDLE_TIMEOUT, LIFETIME, WAIT_TIMEOUT);
+    }
+
+    PoolLimits withWaitTimeout(Duration timeout) {
+        return new PoolLimits(size, reserve, idleTimeout, lifetime, timeout);
+    }
+
+    /// The values by PgBouncer's names.
+    Map<String, String> settings() {
+        return new TreeMap<>(
+                Map.of(
+                        "default_pool_size", Integer.toString(size),
+                        "reserve_pool_size", Integer.toString(reserve),
+                        "server_idle_timeout", seconds(idleTimeout),
+                        "server_lifetime", seconds(lifetime),
+                        "query_wait_timeout", seconds(waitTimeout)));
+    }
+
+    private static String seconds(Duration time) {
+        return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString();
+    }
+}

@@ -1,0 +1,124 @@
+package io.tamada.features.pooler;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The answer to `GET /pooler`.
+///
+/// @param target the member that it points at; empty for none, as is `trouble`.
+/// @param databases figures of PgBouncer by database, under the names of their metrics.
+public record PoolStatus(
+        State state,
+        int port,
+        String target,
+        String trouble,
+        String version,
+        List<String> warnings,
+        Map<String, Map<String, Long>> databases) {
+
+    public enum State {
+        @JsonProperty("off")
+        OFF,
+        @JsonProperty("failing")
+        FAILING,
+        @JsonProperty("paused")
+        PAUSED,
+        @JsonProperty("serving")
+        SERVING
+    }
+
+    public static final String ACTIVE = "pools_client_active";
+    public static final String WAITING = "pools_client_waiting";
+
+    /// By the names of PgBouncer's columns.
+    private static final Map<String, String> FIGURES =
+            Map.of(
+                    "cl_active",
+                    ACTIVE,
+                    "cl_waiting",
+                    WAITING,
+                    "sv_active",
+                    "pools_server_active",
+                    "total_query_time",
+                    "stats_total_query_time",
+                    "avg_query_time",
+                    "stats_avg_query_time");
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    static PoolStatus without(State state, int port, String trouble) {
+        return new PoolStatus(state, port, "", trouble, "", List.of(), Map.of());
+    }
+
+    /// Returns null if the text has no known `state`. Any other field may be missing, because the
+    /// member that answers may run another release.
+    public static @Nullable PoolStatus parse(String json) {
+        try {
+            JsonNode answer = JSON.readTree(json);
+            ObjectNode fields = JSON.valueToTree(without(State.OFF, 0, ""));
+            answer.forEachEntry(
+                    (name, value) -> {
+                        if (!value.isNull()) {
+                            fields.set(name, value);
+                        }
+                    });
+            return answer.hasNonNull("state") ? JSON.treeToValue(fields, PoolStatus.class) : null;
+        } catch (JsonProcessingException other) {
+            return null;
+        }
+    }
+
+    /// PgBouncer lists every name that a client has tried; only databases that have served count.
+    static Map<String, Map<String, Long>> figures(
+            List<Map<String, String>> stats, List<Map<String, String>> pools) {
+        Map<String, Map<String, Long>> databases = new TreeMap<>();
+        stats.stream()
+                .filter(row -> !"0".equals(row.get("total_query_count")))
+                .forEach(row -> databases.put(row.getOrDefault("database", ""), new TreeMap<>()));
+        Stream.concat(stats.stream(), pools.stream())
+                .forEach(
+                        row -> {
+                            Map<String, Long> sums =
+                                    databases.get(row.getOrDefault("database", ""));
+                            if (sums != null) {
+                                FIGURES.forEach(
+                                        (column, name) ->
+                                                sums.merge(
+                                                        name,
+                                                        Long.parseLong(
+                                                                row.getOrDefault(column, "0")),
+                                                        Long::sum));
+                            }
+                        });
+        return databases;
+    }
+
+    public long sum(String figure) {
+        return databases.values().stream().mapToLong(sums -> sums.getOrDefault(figure, 0L)).sum();
+    }
+
+    /// Those that are served, and those that wait.
+    public long clients() {
+        return sum(ACTIVE) + sum(WAITING);
+    }
+
+    public boolean takesClients() {
+        return state == State.SERVING || state == State.PAUSED;
+    }
+
+    String json() {
+        return JSON.valueToTree(this).toString();
+    }
+}

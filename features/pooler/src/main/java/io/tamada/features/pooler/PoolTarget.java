@@ -1,0 +1,54 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.MemberHealth;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.postgres.Upstream;
+import io.tamada.rest.PoolerApi;
+import java.util.Comparator;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The server that a pooler points at.
+///
+/// @param primary whether it has to be a primary.
+record PoolTarget(MemberName member, Upstream server, boolean primary) {
+
+    /// Writers go to the leader. Readers go to this node's own standby, or else to another, or else
+    /// to the leader.
+    ///
+    /// @param shunned members that take no readers just now, whatever they have published.
+    /// @return null when there is nobody.
+    static @Nullable PoolTarget of(
+            PoolerApi.Access access, ClusterView view, MemberName self, Set<MemberName> shunned) {
+        Member leader = view.leaderMember();
+        boolean writes = access == PoolerApi.Access.READ_WRITE;
+        Member chosen =
+                writes
+                        ? leader
+                        : view.members().stream()
+                                .filter(
+                                        member ->
+                                                !member.equals(leader)
+                                                        && !shunned.contains(member.name())
+                                                        && member.role() == MemberRole.REPLICA
+                                                        && MemberHealth.trouble(view, member)
+                                                                == null
+                                                        && !member.tags().noLoadBalance())
+                                .min(
+                                        Comparator.comparing(
+                                                        (Member member) ->
+                                                                !member.name().equals(self))
+                                                .thenComparing(Member::name))
+                                .orElse(leader);
+        Upstream server = chosen == null ? null : Upstream.ofConnUrl(chosen.connUrl());
+        return chosen == null || server == null
+                ? null
+                : new PoolTarget(
+                        chosen.name(),
+                        server,
+                        writes && (view.config() == null || !view.config().standbyCluster()));
+    }
+}

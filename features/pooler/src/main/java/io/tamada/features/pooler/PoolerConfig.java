@@ -1,0 +1,162 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.postgres.Upstream;
+import io.tamada.postgres.pooler.ClientRules;
+import io.tamada.postgres.pooler.PooledServer;
+import io.tamada.postgres.pooler.PoolerRole;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The part of the configuration that both poolers of this node share.
+///
+/// @param certificate null if the server has no TLS.
+/// @param tlsStamps change when a TLS file is renewed, after which the poolers have to reload.
+record PoolerConfig(
+        PgBouncerRelease release,
+        PoolingSettings settings,
+        List<String> listen,
+        PostgresSettings.Role role,
+        PooledServer.Access server,
+        @Nullable Path certificate,
+        List<String> tlsStamps) {
+
+    String ini(Path directory, int port, PoolRoute route) {
+        boolean sessionMode = settings.mode() == PoolingSettings.Mode.SESSION;
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("listen_addr", String.join(",", listen));
+        all.put("listen_port", port);
+        all.put("unix_socket_dir", directory);
+        all.put("unix_socket_mode", "0700");
+        all.put("auth_type", "hba");
+        all.put("auth_hba_file", "hba.conf");
+        all.put("auth_file", "users.txt");
+        all.put("auth_user", role.name());
+        all.put("auth_query", PoolerRole.LOOK_UP);
+        if (release.hasAuthDatabase()) {
+            all.put("auth_dbname", server.database());
+        }
+        all.put("pool_mode", settings.mode().word());
+        // PgBouncer counts the console connection of the agent as a client.
+        all.put("max_client_conn", Math.min(settings.maxClients(), Integer.MAX_VALUE - 1) + 1);
+        all.putAll(PoolLimits.configured(settings).settings());
+        all.put("reserve_pool_timeout", 1);
+        if (release.preparesStatements()) {
+            all.put("max_prepared_statements", 200);
+        }
+        // With `options` in this list, PgBouncer 1.20 and later still apply the parameters that
+        // they track. track_extra_parameters keeps its default: it has no effect on parameters that
+        // the server does not report, a tracked default_transaction_read_only stays on after it was
+        // reset on the server, and a tracked search_path is unsafe with auth_user (CVE-2025-12819).
+        List<String> ignored = new ArrayList<>(List.of("extra_float_digits", "options"));
+        ignored.addAll(settings.ignoredParameters());
+        all.put("ignore_startup_parameters", String.join(",", ignored));
+        all.put("server_reset_query", route.resetQuery(sessionMode));
+        all.put("server_reset_query_always", route.protectsPrimary() ? 1 : 0);
+        all.put("server_login_retry", "0.1");
+        all.put("dns_max_ttl", 2);
+        all.put("dns_nxdomain_ttl", 1);
+        all.put("tcp_keepidle", 30);
+        all.put("tcp_keepintvl", 10);
+        all.put("tcp_keepcnt", 3);
+        all.put("log_connections", 0);
+        all.put("log_disconnections", 0);
+        all.put("log_stats", 0);
+        tls(all);
+        if (release.forwardsCancels()) {
+            all.put("peer_id", route.peers().ownId());
+        }
+        StringBuilder text =
+                new StringBuilder(
+                        """
+            ; The agent writes this file; `tamada pooling` changes it.
+            [databases]
+            %sconnect_query='%s'
+            [pgbouncer]
+            """
+                                .formatted(
+                                        pointingAt(route.target().server()),
+                                        route.connectQuery(server.slots()).replace("'", "''")));
+        all.forEach((key, value) -> text.append(key).append(" = ").append(value).append('\n'));
+        // Before 1.21, passwords are looked up in the database of each client. At this limit
+        // PgBouncer closes the idle lookup connection of another database.
+        text.append(
+                "[users]\n%s = max_user_connections=%d\n"
+                        .formatted(role.name(), server.slots().forNewPools()));
+        if (release.forwardsCancels()) {
+            text.append("[peers]\n");
+            route.peers()
+                    .addresses()
+                    .forEach(
+                            (id, peer) ->
+                                    text.append(
+                                            "%d = host=%s port=%d\n"
+                                                    .formatted(id, peer.host(), peer.port())));
+        }
+        return text.toString();
+    }
+
+    static String pointingAt(Upstream target) {
+        return "* = host=" + target.host() + " port=" + target.port() + " ";
+    }
+
+    private void tls(Map<String, Object> all) {
+        PooledServer.Tls files = server.tls();
+        all.put("client_tls_sslmode", certificate == null ? "disable" : "prefer");
+        if (files != null && certificate != null) {
+            all.put("client_tls_cert_file", certificate);
+            all.put("client_tls_key_file", certificate);
+            // Without it PgBouncer needs the system's CA certificates, which a small system lacks.
+            all.put(
+                    "client_tls_ca_file",
+                    Objects.requireNonNullElse(files.authority(), certificate));
+            all.put("client_tls_protocols", files.needsVersion13() ? "tlsv1.3" : "secure");
+        }
+        all.put("server_tls_sslmode", role.options().getOrDefault("sslmode", "prefer"));
+        String authority = role.options().get("sslrootcert");
+        if (authority != null) {
+            all.put("server_tls_ca_file", authority);
+        }
+        all.put("; renewed", tlsStamps);
+    }
+
+    String users() {
+        return "\"%s\" \"%s\"\n".formatted(role.name(), role.password());
+    }
+
+    /// A client has to pass the rules of this node and those of the server that it will reach.
+    String hba(PoolRoute route) {
+        ClientRules target = route.targetRules();
+        ClientRules rules = target == null ? server.rules() : server.rules().intersect(target);
+        return "# The agent derives this file from pg_hba.conf.\n"
+                + rules.rejecting(role.name()).text();
+    }
+
+    /// The limits that an operator should know of.
+    ///
+    /// @param poolsInUse the number of pairs of user and database that this pooler serves.
+    List<String> warnings(int members, int poolsInUse) {
+        List<String> warnings = new ArrayList<>();
+        if (settings.mode() == PoolingSettings.Mode.SESSION) {
+            warnings.add("in session mode a switchover or a restart ends every session");
+        }
+        warnings.addAll(release.limitations(settings.mode()));
+        long perPool = (long) settings.poolSize() + settings.reserve();
+        long wanted = members * Math.min(Math.max(1, poolsInUse) * perPool, settings.maxClients());
+        int available = server.slots().growthLimit();
+        if (wanted > available) {
+            warnings.add(
+                    ("the pools in use can need more than the %d connections that max_connections leaves to the poolers"
+                                    + " (up to %d for each user and database on each of %d nodes), and clients then wait:"
+                                    + " raise max_connections, or lower default_pool_size")
+                            .formatted(available, perPool, members));
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,52 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.postgres.Upstream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The commands that [Pool] and [PoolGovernor] give to a PgBouncer.
+interface PoolerProcess {
+
+    int port();
+
+    boolean isRunning();
+
+    /// Returns why it does not run, or null if that is not known.
+    @Nullable String startFailure();
+
+    boolean pointsAt(Upstream server) throws IOException;
+
+    /// Starts it, or reloads it if its files have changed. If the files cannot be written, it is
+    /// stopped, so that clients move on to another node.
+    void configure(PoolerConfig config, PoolRoute route) throws IOException;
+
+    /// New transactions wait, for this time at most, whatever becomes of the agent.
+    ///
+    /// @param serverLives whether logins that are under way can still succeed.
+    void pause(Duration limit, boolean serverLives) throws IOException;
+
+    boolean isPaused();
+
+    void resume() throws IOException;
+
+    /// Returns whether all transactions have ended in time.
+    boolean drainsWithin(Duration time) throws IOException;
+
+    /// Ends the transactions that still wait for a former server, because a dead machine closes no
+    /// connection. The process must not be paused.
+    void dropFormerServer() throws IOException;
+
+    /// Empty while it does not run.
+    List<PoolUsage> pools() throws IOException;
+
+    /// The limits stay in effect across reloads. The call has no effect during a pause.
+    void limit(PoolLimits limits) throws IOException;
+
+    /// Replaces the server connections of a database as they become idle.
+    void reconnect(String database) throws IOException;
+
+    /// Disconnects all clients of a database.
+    void disconnect(String database) throws IOException;
+}

@@ -1,0 +1,141 @@
+package io.tamada.features.pooler;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.member.Member;
+import io.tamada.rest.PoolerApi;
+import io.tamada.rest.control.Body;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Answers `/pooler`: the other end of [PlannedPause].
+public final class PoolerRequests implements PoolerApi {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PoolerRequests.class);
+
+    private final NodePoolers poolers;
+    private final List<Pool> pools;
+    private final PlannedPause planned;
+    private final PoolerPeers peers;
+    private final SnapshotBoard snapshots;
+
+    public PoolerRequests(
+            NodePoolers poolers, PlannedPause planned, PoolerPeers peers, SnapshotBoard snapshots) {
+        this(poolers, poolers.pools(), planned, peers, snapshots);
+    }
+
+    PoolerRequests(
+            NodePoolers poolers,
+            List<Pool> pools,
+            PlannedPause planned,
+            PoolerPeers peers,
+            SnapshotBoard snapshots) {
+        this.poolers = poolers;
+        this.pools = pools;
+        this.planned = planned;
+        this.peers = peers;
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public PoolerApi.Health health(PoolerApi.Access access) {
+        PoolStatus status = poolers.status(access);
+        return new PoolerApi.Health(status.takesClients(), status.json());
+    }
+
+    @Override
+    public @Nullable ObjectNode step(ObjectNode request) {
+        String member = request.path("member").asText();
+        ObjectNode done =
+                switch (request.path("step").asText()) {
+                    case "check" -> PooledBackends.report(poolers, member);
+                    case "requirements" ->
+                            Body.empty().put("missing", poolers.missingRequirement());
+                    case "pause" -> Body.empty().put("drained", pause(member));
+                    case "resume" -> {
+                        pools.forEach(pool -> pool.callOff(member));
+                        yield Body.empty();
+                    }
+                    case "await" -> awaitResume();
+                    case "story" ->
+                            Body.empty()
+                                    .put(
+                                            "story",
+                                            planned.story(
+                                                    Duration.ofMillis(
+                                                            request.path("within_ms").asInt())));
+                    default -> null;
+                };
+        poolers.wake();
+        return done;
+    }
+
+    private PoolingSettings settings() {
+        Snapshot now = snapshots.latest();
+        return now == null ? PoolingSettings.OFF : now.config().pooling();
+    }
+
+    private boolean pause(String member) {
+        Duration budget = settings().pauseBudget();
+        long endNanos = System.nanoTime() + budget.toNanos();
+        boolean drained = true;
+        for (Pool pool : pools) {
+            try {
+                if (drained && pool.pauseFor(member, budget)) {
+                    drained =
+                            pool.bouncer()
+                                    .drainsWithin(Duration.ofNanos(endNanos - System.nanoTime()));
+                }
+            } catch (IOException failure) {
+                // A pooler that is out of order is no reason to keep a leader.
+                LOG.warn("a pooler cannot be paused: {}", failure.getMessage());
+            }
+        }
+        return drained;
+    }
+
+    private ObjectNode awaitResume() {
+        long clients = 0;
+        long millis = 0;
+        try {
+            for (Pool pool : pools) {
+                Pool.Waited waited = pool.awaitResume(Pool.OUTAGE);
+                if (waited == null) {
+                    return Body.empty();
+                }
+                clients += waited.clients();
+                millis = Math.max(millis, waited.time().toMillis());
+            }
+        } catch (InterruptedException ending) {
+            Thread.currentThread().interrupt();
+        }
+        return Body.empty().put("clients", clients).put("waited_ms", millis);
+    }
+
+    @Override
+    public String story(Member stopped, Duration within) {
+        if (!settings().pauses()) {
+            return "";
+        }
+        JsonNode said =
+                peers.ask(
+                                List.of(stopped),
+                                Body.empty()
+                                        .put("step", "story")
+                                        .put("within_ms", within.toMillis()),
+                                Pool.OUTAGE.plusSeconds(2))
+                        .get(stopped);
+        // Patroni's answers call themselves HTML, and clients choose their own names.
+        return said == null
+                ? ""
+                : ("\n" + said.path("story").asText().replaceAll("[<>&\\p{Cntrl}]", "?"))
+                        .stripTrailing();
+    }
+}

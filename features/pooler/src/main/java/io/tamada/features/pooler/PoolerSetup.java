@@ -1,0 +1,186 @@
+package io.tamada.features.pooler;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.Secret;
+import io.tamada.core.lease.LeaderLease;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.tls.Renewed;
+import io.tamada.postgres.pooler.HbaReader;
+import io.tamada.postgres.pooler.PooledServer;
+import io.tamada.postgres.pooler.PoolerRole;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out what the poolers are to be configured with, and on the leader provides their role. It
+/// asks the local server, so it has a thread of its own: poolers go on while that one hangs or is
+/// down.
+final class PoolerSetup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
+    static final Duration AGAIN_AFTER = Duration.ofSeconds(10);
+    private static final String WAITING_FOR_SERVER =
+            "the local server has not told its rules for clients yet";
+
+    /// The requests that are made to the local server.
+    interface LocalServer {
+
+        /// See [PooledServer#access].
+        PooledServer.@Nullable Access access() throws IOException;
+
+        /// See [PoolerRole#provide].
+        void provide(PostgresSettings.Role role, boolean everywhere) throws IOException;
+    }
+
+    private record Postgres(PooledServer server, HbaReader hba, PoolerRole poolerRole)
+            implements LocalServer {
+
+        @Override
+        public PooledServer.@Nullable Access access() throws IOException {
+            return server.access(hba);
+        }
+
+        @Override
+        public void provide(PostgresSettings.Role role, boolean everywhere) throws IOException {
+            poolerRole.provide(role, everywhere);
+        }
+    }
+
+    private final Supplier<AgentSettings> settings;
+    private final PostgresSettings postgres;
+    private final LocalServer server;
+    private final PoolerCertificate certificate;
+    private PooledServer.@Nullable Access access;
+    private volatile List<String> warnings = List.of();
+    private @Nullable PgBouncerRelease release;
+    private volatile @Nullable PoolerConfig config;
+    private volatile String trouble = WAITING_FOR_SERVER;
+
+    PoolerSetup(
+            Supplier<AgentSettings> settings,
+            PostgresSettings postgres,
+            LocalServer server,
+            Path directory) {
+        this.settings = settings;
+        this.postgres = postgres;
+        this.server = server;
+        this.certificate = new PoolerCertificate(directory.resolve("server.pem"));
+    }
+
+    static LocalServer localServer(PooledServer server) {
+        return new Postgres(server, new HbaReader(), new PoolerRole(server));
+    }
+
+    /// Null until it has succeeded once; [#trouble] says why.
+    @Nullable PoolerConfig config() {
+        return config;
+    }
+
+    String trouble() {
+        return trouble;
+    }
+
+    /// Problems that do not stop the poolers.
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /// Returns why no pooler could run on this node, or null.
+    @Nullable String missingRequirement() {
+        try {
+            var _ = PgBouncerRelease.find(settings.get().tamada().pooler().program());
+            var _ = login();
+            return null;
+        } catch (IOException missing) {
+            return FileFailure.text(missing);
+        }
+    }
+
+    void refresh(Snapshot turn) {
+        if (!turn.config().pooling().enabled()) {
+            release = null;
+            config = null;
+            access = null;
+            return;
+        }
+        try {
+            if (release == null) {
+                release = PgBouncerRelease.find(settings.get().tamada().pooler().program());
+            }
+            PooledServer.Access read = turn.postgres().status() == null ? null : server.access();
+            // New settings also take effect while the local server is down.
+            access = read != null ? read : access;
+            if (access != null) {
+                config = config(release, turn, access);
+            }
+            if (read != null
+                    && turn.postgres().isPrimary()
+                    && turn.lease() instanceof LeaderLease.Held) {
+                server.provide(login(), !release.hasAuthDatabase());
+            }
+            // Nothing has failed, so this is the only reason left for a missing configuration.
+            trouble = WAITING_FOR_SERVER;
+        } catch (IOException failure) {
+            String before = trouble;
+            trouble = FileFailure.text(failure);
+            if (!trouble.equals(before)) {
+                LOG.info("pooling: {}", trouble);
+            }
+        } catch (RuntimeException bug) {
+            LOG.error("setting the poolers up has failed, which is a bug; going on", bug);
+        }
+    }
+
+    private PoolerConfig config(
+            PgBouncerRelease installed, Snapshot turn, PooledServer.Access local)
+            throws IOException {
+        PooledServer.Tls tls = local.tls();
+        String outdated = tls == null ? null : certificate.refresh(tls.certificate(), tls.key());
+        if (outdated != null && !warnings.contains(outdated)) {
+            LOG.warn("pooling: {}", outdated);
+        }
+        warnings = outdated == null ? List.of() : List.of(outdated);
+        PostgresSettings.Role login = login();
+        Path copy = tls == null ? null : certificate.file();
+        String serverAuthority = login.options().get("sslrootcert");
+        return new PoolerConfig(
+                installed,
+                turn.config().pooling(),
+                settings.get().postgresql().listen().hosts(),
+                login,
+                local,
+                copy,
+                Renewed.stamps(
+                        Arrays.asList(
+                                copy,
+                                tls == null ? null : tls.authority(),
+                                serverAuthority == null ? null : Path.of(serverAuthority))));
+    }
+
+    /// Every node arrives at the same password, and whoever knows that of replication can read all
+    /// the others anyway. The pooler checks the server's certificate as replication does.
+    private PostgresSettings.Role login() throws IOException {
+        PostgresSettings.Role replication = postgres.roles().replication();
+        if (replication.password() == null || replication.password().isEmpty()) {
+            throw new IOException(
+                    "postgresql.authentication.replication needs a password, from which that of the pooler is derived");
+        }
+        SortedMap<String, String> tls = new TreeMap<>(replication.options());
+        tls.keySet().retainAll(Set.of("sslmode", "sslrootcert"));
+        return new PostgresSettings.Role(
+                PoolerRole.NAME,
+                new Secret(replication.password()).derived("pooler").reveal(),
+                tls);
+    }
+}

@@ -1,0 +1,64 @@
+package io.tamada.features.pooler;
+
+import io.tamada.postgres.pooler.ClientRules;
+import io.tamada.postgres.pooler.ServerLoad;
+import io.tamada.postgres.pooler.ServerProbe;
+import io.tamada.postgres.pooler.TargetWatch;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A server as its watch reports it.
+final class FakeServer implements TargetWatch, ServerProbe {
+
+    @Nullable String trouble = "it has not answered yet";
+    @Nullable ClientRules rules;
+    Set<String> databases = Set.of("shop");
+    boolean grantsConnect = true;
+    int used = 5;
+    int loadQueries;
+    boolean closed;
+    private boolean ended;
+
+    void fail() {
+        trouble = "connection refused";
+        ended = true;
+    }
+
+    @Override
+    public @Nullable String trouble() {
+        return trouble;
+    }
+
+    @Override
+    public boolean hasEnded() {
+        boolean result = ended;
+        ended = false;
+        return result;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+
+    @Override
+    public ServerLoad load() {
+        loadQueries++;
+        return new ServerLoad(Fixtures.SLOTS, used);
+    }
+
+    @Override
+    public Set<String> databases() {
+        return databases;
+    }
+
+    @Override
+    public boolean mayConnect(String role, String database) {
+        return grantsConnect;
+    }
+
+    @Override
+    public @Nullable ClientRules rules() {
+        return rules;
+    }
+}

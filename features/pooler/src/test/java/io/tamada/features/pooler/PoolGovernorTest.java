@@ -1,0 +1,113 @@
+package io.tamada.features.pooler;
+
+import static io.tamada.features.pooler.Fixtures.busy;
+import static io.tamada.features.pooler.Fixtures.idle;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.postgres.pooler.ServerProbe;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class PoolGovernorTest {
+
+    private final Fixtures.ManualClock clock = new Fixtures.ManualClock();
+    private final FakeProcess process = new FakeProcess();
+    private final FakeServer server = new FakeServer();
+    private final AtomicInteger wakes = new AtomicInteger();
+    private final PoolGovernor governor = new PoolGovernor(process, clock, wakes::incrementAndGet);
+
+    private List<String> inspect(int release, PoolUsage... pools) throws ServerProbe.Failure {
+        process.pools = List.of(pools);
+        governor.configure(Fixtures.config(release), 1);
+        governor.inspect(server);
+        return process.takeCommands();
+    }
+
+    private Duration waitTimeoutAfterLoginTimeout(int release, PoolUsage... pools)
+            throws ServerProbe.Failure {
+        inspect(release, pools);
+        assertThat(process.limits.waitTimeout()).isEqualTo(PoolLimits.WAIT_TIMEOUT);
+        clock.advance(FailingLogins.LOGIN_TIMEOUT);
+        inspect(release, pools);
+        return process.limits.waitTimeout();
+    }
+
+    @Test
+    void anUnusedPoolerDoesNotPollTheServer() throws ServerProbe.Failure {
+        inspect(124, idle("shop", 0, 0));
+        assertThat(server.loadQueries).isZero();
+        inspect(124, idle("shop", 1, 0));
+        assertThat(server.loadQueries).isOne();
+        assertThat(governor.poolsInUse()).isOne();
+    }
+
+    @Test
+    void aFullServerShrinksThePools() throws ServerProbe.Failure {
+        inspect(124, busy("shop", 30, 10));
+        assertThat(process.limits.size()).isEqualTo(20);
+        governor.serverIsFull();
+        assertThat(process.limits.size()).isOne();
+    }
+
+    @Test
+    void anOldReleaseDisconnectsTheClientsOfAMissingDatabase() throws ServerProbe.Failure {
+        assertThat(inspect(118, busy("shop", 1, 0), busy("shopp", 1, 0)))
+                .containsExactly("disconnect shopp");
+    }
+
+    @Test
+    void aNewReleaseForgetsAMissingDatabaseOnce() throws ServerProbe.Failure {
+        assertThat(inspect(124, idle("dropped", 1, 0))).containsExactly("reconnect dropped");
+        assertThat(inspect(124, idle("dropped", 1, 0))).isEmpty();
+    }
+
+    @Test
+    void sessionsContinueInADatabaseThatAcceptsNoNewOnes() throws ServerProbe.Failure {
+        server.databases = Set.of();
+        assertThat(inspect(118, busy("shop", 2, 1))).isEmpty();
+    }
+
+    @Test
+    void aRevokedPrivilegeClosesTheServerConnections() throws ServerProbe.Failure {
+        assertThat(inspect(124, idle("shop", 1, 1))).isEmpty();
+        server.grantsConnect = false;
+        clock.advance(PoolGovernor.ACCESS_CHECK_INTERVAL);
+        assertThat(inspect(124, idle("shop", 1, 1))).containsExactly("reconnect shop");
+    }
+
+    @Test
+    void onlyChangedRulesWakeThePool() throws ServerProbe.Failure {
+        for (String user : List.of("ann", "ann", "bob")) {
+            server.rules = Fixtures.accepting(user);
+            clock.advance(PoolGovernor.ACCESS_CHECK_INTERVAL);
+            inspect(124);
+        }
+        assertThat(wakes).hasValue(2);
+        assertThat(governor.rules()).isEqualTo(Fixtures.accepting("bob"));
+    }
+
+    @Test
+    void anOldReleaseStopsWaitingForALoginThatKeepsFailing() throws ServerProbe.Failure {
+        assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0)))
+                .isEqualTo(FailingLogins.SHORT_WAIT_TIMEOUT);
+        inspect(118, idle("shop", 1, 0));
+        assertThat(process.limits.waitTimeout()).isEqualTo(PoolLimits.WAIT_TIMEOUT);
+    }
+
+    @Test
+    void clientsThatWaitForAnotherReasonAreNotDisconnected() throws ServerProbe.Failure {
+        PoolUsage queueing = new PoolUsage("shop", "other", 30, 5, 25, 25, 0, 0, 6);
+        assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0), queueing))
+                .isEqualTo(PoolLimits.WAIT_TIMEOUT);
+        server.used = 95;
+        assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0)))
+                .isEqualTo(PoolLimits.WAIT_TIMEOUT);
+        server.used = 5;
+        process.pause(Duration.ofMinutes(1), false);
+        assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0)))
+                .isEqualTo(PoolLimits.WAIT_TIMEOUT);
+    }
+}

@@ -1,0 +1,154 @@
+package io.tamada.features.pooler;
+
+import static io.tamada.features.pooler.Fixtures.cluster;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.MemberName;
+import io.tamada.postgres.pooler.TargetWatch;
+import io.tamada.rest.PoolerApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PoolTest {
+
+    private static final Duration TTL = Duration.ofSeconds(30);
+    private static final PoolerConfig CONFIG = Fixtures.config(124);
+
+    private final Fixtures.ManualClock clock = new Fixtures.ManualClock();
+    private final FakeProcess process = new FakeProcess();
+    private final List<FakeServer> servers = new ArrayList<>();
+    private final List<TargetWatch.Inspector> inspectors = new ArrayList<>();
+    private Pool pool = pool(PoolerApi.Access.READ_WRITE);
+
+    private Pool pool(PoolerApi.Access access) {
+        return new Pool(
+                access,
+                new MemberName("b"),
+                process,
+                clock,
+                (_, inspector) -> {
+                    servers.add(new FakeServer());
+                    inspectors.add(inspector);
+                    return servers.getLast();
+                },
+                () -> {});
+    }
+
+    private List<String> follow(ClusterView view) throws IOException {
+        pool.follow(view, TTL, CONFIG);
+        return process.takeCommands();
+    }
+
+    private void serve(ClusterView view) throws IOException {
+        follow(view);
+        servers.getLast().trouble = null;
+        follow(view);
+    }
+
+    private PoolStatus status() {
+        return pool.status(CONFIG, 2, List.of(), Map.of());
+    }
+
+    @Test
+    void clientsWaitFromTheLeadersFailureUntilTheNextLeaderAcceptsLogins() throws Exception {
+        serve(cluster("a", "b"));
+        assertThat(follow(cluster("a", "b"))).isEmpty();
+        assertThat(status().state()).isEqualTo(PoolStatus.State.SERVING);
+
+        servers.getLast().fail();
+        assertThat(follow(cluster("a", "b"))).containsExactly("pause");
+        assertThat(follow(cluster("b"))).containsExactly("configure b");
+        assertThat(servers.getFirst().closed).isTrue();
+        assertThat(status().state()).isEqualTo(PoolStatus.State.PAUSED);
+
+        clock.advance(Duration.ofSeconds(7));
+        process.pools = List.of(Fixtures.busy("shop", 3, 0));
+        servers.getLast().trouble = null;
+        assertThat(follow(cluster("b"))).containsExactly("resume", "drop");
+        assertThat(pool.awaitResume(Duration.ZERO))
+                .isEqualTo(new Pool.Waited(Duration.ofSeconds(7), 3));
+    }
+
+    @Test
+    void anOutageThatLastsTooLongEndsThePauseAndIsReported() throws IOException {
+        serve(cluster("a", "b"));
+        servers.getLast().fail();
+        follow(cluster("a", "b"));
+        clock.advance(TTL.plus(Pool.OUTAGE));
+        assertThat(follow(cluster("a", "b"))).containsExactly("resume");
+        assertThat(status().state()).isEqualTo(PoolStatus.State.FAILING);
+        assertThat(status().trouble()).isEqualTo("a: connection refused");
+    }
+
+    @Test
+    void aPlannedPauseLastsUntilItIsCancelledOrExpires() throws IOException {
+        serve(cluster("a", "b"));
+        assertThat(pool.pauseFor("b", Duration.ofSeconds(2))).isFalse();
+        assertThat(pool.pauseFor("a", Duration.ofSeconds(2))).isTrue();
+        assertThat(follow(cluster("a", "b"))).containsExactly("pause");
+        pool.callOff("a");
+        assertThat(follow(cluster("a", "b"))).containsExactly("resume");
+
+        assertThat(pool.pauseFor("a", Duration.ofSeconds(2))).isTrue();
+        clock.advance(Duration.ofMinutes(1));
+        assertThat(follow(cluster("a", "b"))).containsExactly("pause", "resume");
+    }
+
+    @Test
+    void aPoolerThatCannotBeConfiguredHoldsUpNobodyAndRecovers() throws Exception {
+        serve(cluster("a", "b"));
+        process.diskIsFull = true;
+        assertThatThrownBy(() -> follow(cluster("b"))).hasMessageContaining("No space");
+        assertThat(pool.awaitResume(Duration.ZERO)).isNotNull();
+        process.diskIsFull = false;
+        assertThat(follow(cluster("b"))).contains("configure b");
+    }
+
+    @Test
+    void theRulesOfANewLeaderApplyBeforeClientsContinue() throws Exception {
+        serve(cluster("a", "b"));
+        follow(cluster("b"));
+        FakeServer next = servers.getLast();
+        next.rules = Fixtures.accepting("ann");
+        inspectors.getLast().connected(next);
+        next.trouble = null;
+        assertThat(follow(cluster("b"))).startsWith("configure b", "resume");
+        follow(cluster("a", "b"));
+        assertThat(requireNonNull(process.route).targetRules()).isEqualTo(next.rules);
+    }
+
+    @Test
+    void readersMoveFromTheirOwnStandbyToAnotherAndThenToTheLeader() throws IOException {
+        pool = pool(PoolerApi.Access.READ_ONLY);
+        ClusterView view = cluster("a", "b", "c");
+        serve(view);
+        assertThat(status().target()).isEqualTo("b");
+        servers.getLast().fail();
+        serve(view);
+        assertThat(status().target()).isEqualTo("c");
+        assertThat(requireNonNull(process.route).protectsPrimary()).isFalse();
+        servers.getLast().fail();
+        serve(view);
+        assertThat(status().target()).isEqualTo("a");
+        assertThat(requireNonNull(process.route).protectsPrimary()).isTrue();
+        clock.advance(Duration.ofSeconds(10));
+        serve(view);
+        assertThat(status().target()).isEqualTo("b");
+    }
+
+    @Test
+    void readersAreKeptFromWritingWhenTheirStandbyIsPromoted() throws IOException {
+        pool = pool(PoolerApi.Access.READ_ONLY);
+        serve(cluster("a", "b"));
+        assertThat(follow(cluster("b", "a"))).containsExactly("configure b");
+        assertThat(follow(cluster("b", "a").withLeader(null))).isEmpty();
+        assertThat(requireNonNull(process.route).protectsPrimary()).isTrue();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.pooler;
+
+import org.jspecify.annotations.NullMarked;

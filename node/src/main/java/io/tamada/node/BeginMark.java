@@ -1,0 +1,42 @@
+package io.tamada.node;
+
+import io.tamada.core.cluster.Initialization;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.membership.MembershipStatus;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The file by which this node may begin a cluster. It goes when there is one, of etcd and of
+/// PostgreSQL: a node that has lost its disk must not begin a second one.
+final class BeginMark {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BeginMark.class);
+
+    private final Path file;
+    private boolean gone;
+
+    BeginMark(Path file) {
+        this.file = file;
+    }
+
+    void look(MembershipStatus status, @Nullable Snapshot snapshot) {
+        if (gone
+                || status.clusterId() == 0
+                || snapshot == null
+                || snapshot.view() == null
+                || !(snapshot.view().initialization() instanceof Initialization.Done)) {
+            return;
+        }
+        try {
+            DurableFiles.remove(file);
+            gone = true;
+        } catch (IOException failure) {
+            LOG.warn("cannot remove {}: {}", file, FileFailure.text(failure));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.tamada.node;
+
+import io.tamada.node.etcd.NodeCertificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this node's certificate good for as long as the node runs, whether or not it has a member
+/// of etcd: a node without one asks the others' members, which ask it for a certificate.
+final class CertificateWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
+
+    /// Clocks are set, and machines sleep for weeks.
+    static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final NodeCertificates certificates;
+    private final Runnable renewed;
+    private @Nullable FileTime inUse;
+    private @Nullable Long lookedAtNanos;
+    private @Nullable String complaint;
+
+    /// @param renewed hears of another certificate, whoever has made it: PostgreSQL reads its own
+    ///     when it is told to.
+    CertificateWatch(NodeCertificates certificates, Runnable renewed) {
+        this.certificates = certificates;
+        this.renewed = renewed;
+        this.inUse = madeAt();
+    }
+
+    /// One attempt to bring the certificate up to date.
+    interface Renewal {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// @param host where others reach this node.
+    void look(String host) throws InterruptedException {
+        Long last = lookedAtNanos;
+        if (last != null && System.nanoTime() - last < INTERVAL.toNanos()) {
+            return;
+        }
+        lookedAtNanos = System.nanoTime();
+        check(() -> certificates.renewFor(host));
+    }
+
+    /// Runs the renewal, logs a new failure, and reports a certificate that has changed.
+    void check(Renewal renewal) throws InterruptedException {
+        String failure = null;
+        try {
+            renewal.run();
+        } catch (IOException failed) {
+            failure = failed.getMessage();
+        }
+        if (failure != null && !Objects.equals(failure, complaint)) {
+            LOG.warn("this node's certificate cannot be renewed: {}", failure);
+        }
+        complaint = failure;
+        FileTime now = madeAt();
+        if (!Objects.equals(now, inUse)) {
+            inUse = now;
+            renewed.run();
+        }
+    }
+
+    private @Nullable FileTime madeAt() {
+        try {
+            return Files.getLastModifiedTime(certificates.identity());
+        } catch (IOException absent) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.tamada.node;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.core.loop.MembershipBoard;
+import io.tamada.core.membership.MembershipStatus;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.net.HostPort;
+import io.tamada.platform.os.FileFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes down where the node and its etcd are, for the agent and its tools: when the node knows
+/// it, and when something of it has moved.
+final class ConfigurationWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWriter.class);
+
+    /// The file that is written.
+    interface Target {
+
+        /// @param host where others reach this node.
+        /// @param etcd where the nodes' etcd answers.
+        /// @return the settings with which the agent goes on.
+        AgentSettings write(String host, List<HostPort> etcd) throws IOException;
+    }
+
+    private final NodeSettings settings;
+    private final Target target;
+
+    private @Nullable MembershipBoard board;
+    private Runnable reload = () -> {};
+    private String written = "";
+    private Set<HostPort> named = new HashSet<>();
+
+    ConfigurationWriter(NodeSettings settings, Target target) {
+        this.settings = settings;
+        this.target = target;
+    }
+
+    boolean isHostGiven() {
+        return settings.host() != null;
+    }
+
+    /// Where the node is, before it has met itself.
+    NodeAddress guess(@Nullable NodeAddress remembered) {
+        return guess(settings, remembered);
+    }
+
+    static NodeAddress guess(NodeSettings settings, @Nullable NodeAddress remembered) {
+        String host =
+                settings.host() != null
+                        ? settings.host()
+                        : remembered != null
+                                ? remembered.host()
+                                : settings.listen().equals("*")
+                                        ? OwnHost.guess()
+                                        : settings.listen();
+        NodeSettings.Ports ports = settings.ports();
+        return new NodeAddress(
+                host, ports.api(), ports.postgres(), ports.etcdClient(), ports.etcdPeer());
+    }
+
+    /// @param clientUrls of the nodes' etcd, as the membership loop has them.
+    synchronized AgentSettings write(NodeAddress address, List<String> clientUrls) {
+        List<HostPort> hosts = hosts(clientUrls);
+        try {
+            AgentSettings settled = target.write(address.host(), hosts);
+            written = address.host();
+            named = new HashSet<>(hosts);
+            return settled;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(FileFailure.text(failure), failure);
+        }
+    }
+
+    private static List<HostPort> hosts(List<String> clientUrls) {
+        List<HostPort> hosts = new ArrayList<>();
+        for (String url : clientUrls) {
+            HostPort host = HostPort.ofUrl(url, 2379);
+            if (host != null) {
+                hosts.add(host);
+            }
+        }
+        return hosts;
+    }
+
+    /// From now on the file follows the node.
+    synchronized void follow(MembershipBoard status, Runnable agent) {
+        board = status;
+        reload = agent;
+    }
+
+    /// Writes the file anew when the node is reached elsewhere by now (rule D7), and when etcd has
+    /// other members: operators' commands go by this file, also when the node it began with is
+    /// dead.
+    synchronized void moved() {
+        MembershipStatus status = board == null ? null : board.latest();
+        NodeAddress address = status == null ? null : status.address();
+        if (status == null || address == null) {
+            return;
+        }
+        boolean elsewhere = !address.host().equals(written);
+        Set<HostPort> members = new HashSet<>(hosts(status.clientUrls()));
+        boolean others = !members.isEmpty() && !members.equals(named);
+        if (elsewhere) {
+            LOG.info("this node is reached at {} now, no longer at {}", address.host(), written);
+        }
+        if (elsewhere || others) {
+            AgentSettings _ = write(address, status.clientUrls());
+        }
+        if (elsewhere) {
+            reload.run();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.tamada.node;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.TamadaSettings;
+import io.tamada.core.membership.EtcdUrls;
+import io.tamada.core.membership.MembershipSettings;
+import io.tamada.core.membership.MembershipSettings.Founding;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.net.HostPort;
+import io.tamada.node.etcd.ClusterSecret.Signatures;
+import io.tamada.node.etcd.NodeCertificates;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.PosixKill;
+import io.tamada.postgres.files.StateDirectory;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs an agent as a whole node, where its file has the section `tamada.node`.
+public final class ConfiguredNode {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredNode.class);
+
+    /// A machine may be lost when there are so many votes in etcd.
+    private static final int VOTES_WANTED = 3;
+
+    private ConfiguredNode() {}
+
+    /// @param file where the settings came from; null for the environment alone.
+    /// @return the exit code of the process.
+    public static int run(
+            AgentSettings agent,
+            TamadaSettings.Node node,
+            @Nullable Path file,
+            AgentRunner runner) {
+        Path data = agent.postgresql().dataDirectory();
+        NodeDirectory place = NodeDirectory.of(data);
+        NodeSettings settings = settings(agent, node, place);
+        try {
+            new StateDirectory(PostgresSettings.beside(data)).create();
+            Files.createDirectories(place.path());
+            NodeCertificates certificates = NodeProcess.certificates(settings, Signatures.P256);
+            NodeAddress address = ConfigurationWriter.guess(settings, null);
+            CertificateNameWatch names =
+                    new CertificateNameWatch(
+                            certificates,
+                            address.host(),
+                            new HostNames.OfMachine(agent),
+                            () -> LastKnownConfig.of(agent).tlsNames());
+            // PostgreSQL does not start without the files that its configuration names.
+            if (!certificates.areValid()) {
+                names.issue();
+            }
+            names.start(ConfiguredNode::reloadAgent);
+            if (!node.runsEtcd()) {
+                return runner.run(agent, file, null, names::observed);
+            }
+            VolumeFiles files = new VolumeFiles(place.path());
+            LastLife last = LastLife.of(files, files.identity());
+            ConfigurationWriter writer =
+                    new ConfigurationWriter(
+                            settings,
+                            new EtcdSection(agent, place, EtcdPlace.Tls.of(certificates)));
+            AgentSettings begun =
+                    writer.write(
+                            address,
+                            last == null
+                                    ? List.of(EtcdUrls.client(address, /* tls= */ true))
+                                    : last.urls());
+            return NodeProcess.run(
+                    new NodeProcess.Parts(settings, files, certificates, begun, names::observed),
+                    writer,
+                    file,
+                    runner);
+        } catch (IOException failure) {
+            LOG.error("{}", FileFailure.text(failure));
+            return 1;
+        } catch (InterruptedException told) {
+            Thread.currentThread().interrupt();
+            return 1;
+        }
+    }
+
+    /// The agent has installed its handler for SIGHUP before the first check of the certificate.
+    private static void reloadAgent() {
+        PosixKill.Sent _ = PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGHUP);
+    }
+
+    private static NodeSettings settings(
+            AgentSettings agent, TamadaSettings.Node node, NodeDirectory place) {
+        HostPort api = agent.rest().connectAddress();
+        return new NodeSettings(
+                agent.scope(),
+                api.host(),
+                "*",
+                new NodeSettings.Ports(
+                        agent.postgresql().connectAddress().port(),
+                        api.port(),
+                        node.etcdClientPort(),
+                        node.etcdPeerPort()),
+                node.secret(),
+                new NodeSettings.Sources(List.of(), node.hosts(), List.of()),
+                new NodeSettings.Etcd(
+                        List.of(),
+                        node.vote(),
+                        Files.exists(place.begin()) ? Founding.THIS_NODE : Founding.ANOTHER_NODE,
+                        VOTES_WANTED,
+                        MembershipSettings.NEVER,
+                        /* changes= */ true),
+                new NodeSettings.Places(agent.postgresql().dataDirectory(), place.path()),
+                null,
+                /* leaveOnStop= */ false);
+    }
+}

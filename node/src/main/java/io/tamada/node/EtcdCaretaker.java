@@ -1,0 +1,70 @@
+package io.tamada.node;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.NodeId;
+import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.dcs.EtcdUpkeep;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has the space in etcd looked after by the node whose member has the lowest id: there is one at a
+/// time, it stays the same while leadership moves, and it needs no write to become that, which a
+/// full etcd would refuse.
+final class EtcdCaretaker implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdCaretaker.class);
+
+    private static final Duration ROUND = Duration.ofMinutes(1);
+    private static final Duration GOES_ON_AFTER = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final EtcdCluster cluster;
+    private final EtcdUpkeep upkeep;
+    private final NodeId self;
+    private final Thread thread =
+            Thread.ofPlatform().name("etcd-care").daemon().unstarted(this::run);
+
+    EtcdCaretaker(EtcdCluster cluster, EtcdUpkeep upkeep, NodeId self) {
+        this.cluster = cluster;
+        this.upkeep = upkeep;
+        this.self = self;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            String done = null;
+            try {
+                done = isOurs() ? upkeep.step() : null;
+            } catch (RuntimeException bug) {
+                LOG.error("looking after etcd's space has failed, which is a bug; going on", bug);
+            }
+            try {
+                Thread.sleep(done == null ? ROUND : GOES_ON_AFTER);
+            } catch (InterruptedException closing) {
+                return;
+            }
+        }
+    }
+
+    private boolean isOurs() {
+        EtcdMember first = null;
+        if (cluster.members(TIMEOUT) instanceof Reply.Done<Members>(Members members)) {
+            for (EtcdMember member : members.members()) {
+                first = first == null || member.id() < first.id() ? member : first;
+            }
+        }
+        return first != null && first.name().equals(self.value());
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

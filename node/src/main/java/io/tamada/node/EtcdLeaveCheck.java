@@ -1,0 +1,83 @@
+package io.tamada.node;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.NodeId;
+import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Whether etcd can do without this node's member (rule D3). Looked at before PostgreSQL is
+/// stopped: afterwards it would be too late to stay.
+final class EtcdLeaveCheck {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    private final EtcdCluster cluster;
+    private final NodeId self;
+    private final Function<EtcdMember, String> names;
+
+    EtcdLeaveCheck(EtcdCluster cluster, NodeId self, Function<EtcdMember, String> names) {
+        this.names = names;
+        this.cluster = cluster;
+        this.self = self;
+    }
+
+    /// Null when nothing speaks against it. Blocks for some seconds where others are silent.
+    @Nullable String whyNot() {
+        if (!(cluster.members(TIMEOUT) instanceof Reply.Done<Members>(Members now))) {
+            return "etcd does not answer: a majority of its voters is away, and would stay so";
+        }
+        boolean hasVote = false;
+        int voters = 0;
+        int present = 0;
+        int learners = 0;
+        List<String> silent = new ArrayList<>();
+        for (EtcdMember member : now.members()) {
+            if (member.name().equals(self.value())) {
+                hasVote = !member.learner();
+                continue;
+            }
+            boolean answers = status(cluster, member) != null;
+            if (member.learner()) {
+                learners += answers ? 1 : 0;
+                continue;
+            }
+            voters++;
+            present += answers ? 1 : 0;
+            if (!answers) {
+                silent.add(names.apply(member));
+            }
+        }
+        if (!hasVote) {
+            return null;
+        }
+        if (voters == 0) {
+            // A learner that answers gets the vote before this one goes.
+            return learners > 0
+                    ? null
+                    : "there is no other node to go on with the cluster; to end it, stop this one";
+        }
+        return present > voters / 2
+                ? null
+                : ("without this node etcd would have no majority, because these voters do not"
+                                + " answer: %s. Start them, or remove those that are permanently"
+                                + " lost with: tamada leave NAME")
+                        .formatted(String.join(", ", silent));
+    }
+
+    /// What a member says of itself; null when it does not answer.
+    static @Nullable Status status(EtcdCluster cluster, EtcdMember member) {
+        return !member.clientUrls().isEmpty()
+                        && cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)
+                                instanceof Reply.Done<Status>(Status status)
+                ? status
+                : null;
+    }
+}

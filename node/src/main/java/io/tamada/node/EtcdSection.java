@@ -1,0 +1,37 @@
+package io.tamada.node;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.Etcd3Settings;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.YamlText;
+import io.tamada.core.net.HostPort;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// The section `etcd3` for a file that has none: agent and commands read it there. The file itself
+/// is the user's, and stays as it is.
+record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdPlace.Tls tls)
+        implements ConfigurationWriter.Target {
+
+    private static final String HEAD = "# Written by the node, whenever etcd has other members.\n";
+
+    @Override
+    public AgentSettings write(String host, List<HostPort> etcd) throws IOException {
+        DurableFiles.replace(
+                place.etcdSection(),
+                HEAD + YamlText.block(Map.of("etcd3", new EtcdPlace(etcd, tls).section())));
+        return agent.withEtcd3(
+                new Etcd3Settings(
+                        etcd,
+                        Etcd3Settings.Protocol.HTTPS,
+                        null,
+                        null,
+                        tls.authorities(),
+                        tls.identity(),
+                        null,
+                        new Etcd3Settings.Search(null, null, true),
+                        false));
+    }
+}

@@ -1,0 +1,32 @@
+package io.tamada.node;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterRecord;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.postgres.files.ClusterRecordFile;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.util.Objects;
+
+/// The cluster's dynamic configuration as far as a node knows it without etcd.
+public final class LastKnownConfig {
+
+    private LastKnownConfig() {}
+
+    /// Returns the configuration that the node has last recorded, or else `bootstrap.dcs`.
+    public static ClusterConfig of(AgentSettings agent) {
+        ClusterRecord record =
+                ClusterRecordFile.stored(
+                        PostgresSettings.beside(agent.postgresql().dataDirectory()),
+                        agent.scope(),
+                        agent.name());
+        String json = record == null ? null : record.configJson();
+        if (json == null) {
+            json = new ObjectMapper().valueToTree(agent.bootstrap().dynamic()).toString();
+        }
+        return Objects.requireNonNullElse(
+                ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {}), ClusterConfig.DEFAULTS);
+    }
+}

@@ -1,0 +1,143 @@
+package io.tamada.node;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.KnownCluster;
+import io.tamada.core.membership.NodeId;
+import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.Status;
+import io.tamada.core.port.NodeFiles;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Makes this node's etcd member the only one of its cluster, by an operator's word (rule D3: below
+/// a majority only by command). It first looks for what speaks against that. Only a person can know
+/// that the others are lost, and not only cut off.
+final class MajorityLost {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration STANDS_WITHIN = Duration.ofSeconds(60);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+
+    private final EtcdCluster cluster;
+    private final Restart standAlone;
+    private final NodeFiles files;
+    private final NodeId self;
+    private final Function<EtcdMember, String> names;
+
+    interface Restart {
+        /// Starts our member as the only one; false when none is meant to run here.
+        boolean alone(boolean learner);
+    }
+
+    MajorityLost(
+            EtcdCluster cluster,
+            Restart standAlone,
+            NodeFiles files,
+            NodeId self,
+            Function<EtcdMember, String> names) {
+        this.names = names;
+        this.cluster = cluster;
+        this.standAlone = standAlone;
+        this.files = files;
+        this.self = self;
+    }
+
+    /// @param forced whether the others' own word is not to count.
+    OperatorRequest.Answer standAlone(boolean forced) throws InterruptedException {
+        if (cluster.members(TIMEOUT) instanceof Reply.Done<Members>) {
+            return refused("etcd answers: a majority of its voters is there, nothing is lost");
+        }
+        if (!(files.read() instanceof NodeFiles.Memory.Known(KnownCluster known))
+                || known.clusterId() == 0) {
+            return refused("this node remembers no cluster");
+        }
+        List<EtcdMember> voters =
+                known.members().stream().filter(member -> !member.learner()).toList();
+        EtcdMember own = null;
+        for (EtcdMember member : known.members()) {
+            if (member.name().equals(self.value())) {
+                own = member;
+            }
+        }
+        if (own == null) {
+            return refused(
+                    "this node has no etcd member; run the command on one of: " + names(voters));
+        }
+        if (own.learner()) {
+            List<EtcdMember> running =
+                    voters.stream()
+                            .filter(voter -> EtcdLeaveCheck.status(cluster, voter) != null)
+                            .toList();
+            if (!running.isEmpty()) {
+                return refused(
+                        "this node is an etcd learner, and a voter still runs; run the command on: "
+                                + names(running));
+            }
+        }
+        String against = forced || own.learner() ? null : whyNot(own, voters);
+        if (against != null) {
+            return refused(against);
+        }
+        if (!standAlone.alone(own.learner())) {
+            return refused("no etcd member is meant to run here; the log says why");
+        }
+        long end = System.nanoTime() + STANDS_WITHIN.toNanos();
+        while (System.nanoTime() < end) {
+            if (cluster.members(TIMEOUT) instanceof Reply.Done<Members>(Members now)
+                    && isAlone(now)) {
+                return new OperatorRequest.Answer(
+                        true,
+                        "etcd now runs with this node as its only member. The other nodes rejoin"
+                                + " when they are started. When the cluster has a leader again,"
+                                + " remove each node that is permanently lost with: tamada leave NAME");
+            }
+            Thread.sleep(LOOK_AGAIN);
+        }
+        return refused("etcd does not come up alone; the log says why");
+    }
+
+    /// etcd cuts the other voters away, and leaves a learner that stands in its last snapshot. That
+    /// learner may have entries that are lost here, and has to join anew as well.
+    private boolean isAlone(Members now) {
+        for (EtcdMember other : now.members()) {
+            if (other.learner()) {
+                Reply<Members> _ = cluster.remove(other.id(), TIMEOUT);
+            }
+        }
+        return now.members().size() == 1;
+    }
+
+    /// Null when nothing speaks against it.
+    private @Nullable String whyNot(EtcdMember own, List<EtcdMember> voters) {
+        Status ours = EtcdLeaveCheck.status(cluster, own);
+        List<EtcdMember> alive = new ArrayList<>();
+        for (EtcdMember voter : voters) {
+            Status theirs = voter.equals(own) ? null : EtcdLeaveCheck.status(cluster, voter);
+            if (theirs != null) {
+                alive.add(voter);
+                if (ours != null && theirs.raftIndex() > ours.raftIndex()) {
+                    return names.apply(voter)
+                            + " runs too, and knows more than this node: do it there";
+                }
+            }
+        }
+        return alive.size() + 1 > voters.size() / 2
+                ? names(alive)
+                        + " and this node are a majority: they go on by themselves as soon as they"
+                        + " reach each other"
+                : null;
+    }
+
+    private String names(List<EtcdMember> members) {
+        return String.join(", ", members.stream().map(names).toList());
+    }
+
+    private static OperatorRequest.Answer refused(String why) {
+        return new OperatorRequest.Answer(false, why);
+    }
+}

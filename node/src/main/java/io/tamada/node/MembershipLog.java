@@ -1,0 +1,36 @@
+package io.tamada.node;
+
+import io.tamada.core.membership.MembershipStep;
+import io.tamada.core.port.MembershipJournal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A line when a decision about membership is another than the last one, and for every change that
+/// was asked for, with its evidence (rule D4).
+final class MembershipLog implements MembershipJournal {
+
+    private static final Logger LOG = LoggerFactory.getLogger("tamada.membership");
+
+    private @Nullable String last;
+
+    @Override
+    public void decided(MembershipStep step) {
+        String text = step.toString();
+        if (!text.equals(last)) {
+            LOG.info("{}", text);
+            last = text;
+        }
+    }
+
+    @Override
+    public void acted(MembershipStep step, String outcome) {
+        // The same step is reported as decided afterwards, and is not logged twice.
+        last = step.toString();
+        LOG.info(
+                "{}: {}{}",
+                step,
+                outcome,
+                step.evidence().isEmpty() ? "" : "; because " + String.join("; ", step.evidence()));
+    }
+}

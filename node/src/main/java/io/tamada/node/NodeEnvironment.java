@@ -1,0 +1,272 @@
+package io.tamada.node;
+
+import io.tamada.config.NewCluster;
+import io.tamada.config.NewCluster.Synchronous;
+import io.tamada.config.Secret;
+import io.tamada.core.membership.MembershipSettings;
+import io.tamada.core.membership.MembershipSettings.Founding;
+import io.tamada.core.net.HostPort;
+import io.tamada.node.ContainerSettings.Logins;
+import io.tamada.node.NodeSettings.Etcd;
+import io.tamada.node.NodeSettings.Places;
+import io.tamada.node.NodeSettings.Ports;
+import io.tamada.node.NodeSettings.Proxy;
+import io.tamada.node.NodeSettings.Sources;
+import io.tamada.node.etcd.ClusterSecret;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// From environment variables to {@link ContainerSettings}. All names stand here and nowhere else.
+final class NodeEnvironment {
+
+    /// The public one of the platform that the usual names come from.
+    private static final String USUAL_API = "https://api.runonflux.io";
+
+    static final String USUAL_DATA = "/var/lib/postgresql/data";
+
+    private static final String NAME_FORM = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
+    private static final String NAME_EXPECTED =
+            "up to 63 letters, digits, dots, dashes and underscores";
+    private static final int USUAL_FOUNDERS = 3;
+    private static final int MOST_FOUNDERS = 99;
+
+    private final Variables variables;
+
+    private NodeEnvironment(Map<String, String> environment) {
+        this.variables = new Variables(environment);
+    }
+
+    sealed interface Result {
+        record Loaded(ContainerSettings settings) implements Result {}
+
+        /// @param errors a line for each.
+        record Refused(List<String> errors) implements Result {}
+    }
+
+    static Result read(Map<String, String> environment) {
+        NodeEnvironment reader = new NodeEnvironment(environment);
+        ContainerSettings settings = reader.settings();
+        List<String> errors = reader.variables.errors();
+        return errors.isEmpty() ? new Result.Loaded(settings) : new Result.Refused(errors);
+    }
+
+    private ContainerSettings settings() {
+        String application = variables.matching("APP_NAME", NAME_FORM, NAME_EXPECTED);
+        Proxy proxy = proxy();
+        Ports ports =
+                new Ports(
+                        variables.port("POSTGRES_PORT", 5432),
+                        variables.port("PATRONI_API_PORT", 8008),
+                        variables.port("ETCD_CLIENT_PORT", 2379),
+                        variables.port("ETCD_PEER_PORT", 2380));
+        distinct(ports, proxy);
+        Etcd etcd = etcd();
+        boolean leavesOnStop = variables.flag("LEAVE_ON_STOP", false);
+        if (etcd.isExternal()) {
+            needsOwnEtcd("HAPROXY", proxy != null);
+            needsOwnEtcd("LEAVE_ON_STOP", leavesOnStop);
+        }
+        Passwords passwords = passwords();
+        Secret cluster = clusterSecret(passwords);
+        Sources sources = sources();
+        return new ContainerSettings(
+                new NodeSettings(
+                        application == null ? "myapp-postgres" : application,
+                        host("NODE_HOST"),
+                        variables.text("LISTEN_ADDRESS", "*").strip().equals("*")
+                                ? "*"
+                                : Objects.requireNonNullElse(host("LISTEN_ADDRESS"), "*"),
+                        ports,
+                        cluster,
+                        sources,
+                        etcd,
+                        places(),
+                        proxy,
+                        leavesOnStop),
+                variables.matching("NODE_NAME", NAME_FORM, NAME_EXPECTED),
+                logins(passwords, cluster),
+                variables.path("PATRONI_CONFIG_FILE", "/etc/patroni/patroni.yml"),
+                variables.path("POSTGRES_SOCKETS", "/var/run/postgresql"),
+                newCluster(sources, etcd));
+    }
+
+    /// The platform behind the usual location API spreads its nodes over the world.
+    private NewCluster newCluster(Sources sources, Etcd etcd) {
+        boolean farApart = !etcd.isExternal() && sources.apis().contains(URI.create(USUAL_API));
+        return new NewCluster(
+                (int)
+                        variables.number(
+                                "CLUSTER_TTL",
+                                farApart ? NewCluster.FAR_APART_TTL : NewCluster.USUAL_TTL,
+                                NewCluster.SHORTEST_TTL,
+                                NewCluster.LONGEST_TTL,
+                                "the seconds after which a dead leader is replaced"),
+                switch (variables.choice(
+                        "SYNCHRONOUS_MODE", "false", "false", "true", "strict", "quorum")) {
+                    case "true" -> Synchronous.ON;
+                    case "strict" -> Synchronous.STRICT;
+                    case "quorum" -> Synchronous.QUORUM;
+                    default -> Synchronous.OFF;
+                },
+                variables.flag("POOLING_ENABLED", false));
+    }
+
+    /// What would do nothing is refused.
+    private void needsOwnEtcd(String name, boolean wanted) {
+        if (wanted) {
+            variables.wrong(name, "true beside ETCD_HOSTS", "nodes with an etcd of their own");
+        }
+    }
+
+    private @Nullable String host(String name) {
+        List<HostPort> host = variables.hosts(name, 1);
+        if (host.size() > 1) {
+            variables.wrong(name, host.size() + " hosts", "one");
+        }
+        return host.isEmpty() ? null : host.getFirst().host();
+    }
+
+    /// Two programs on one port end in the log of the second, where nobody looks first.
+    private void distinct(Ports ports, @Nullable Proxy proxy) {
+        Map<Integer, String> taken = new TreeMap<>();
+        Map<String, Integer> all = new LinkedHashMap<>();
+        all.put("POSTGRES_PORT", ports.postgres());
+        all.put("PATRONI_API_PORT", ports.api());
+        all.put("ETCD_CLIENT_PORT", ports.etcdClient());
+        all.put("ETCD_PEER_PORT", ports.etcdPeer());
+        if (proxy != null) {
+            all.put("HAPROXY_WRITE_PORT", proxy.writePort());
+            all.put("HAPROXY_READ_PORT", proxy.readPort());
+            all.put("HAPROXY_STATISTICS_PORT", proxy.statisticsPort());
+        }
+        all.forEach(
+                (name, port) -> {
+                    String other = taken.putIfAbsent(port, name);
+                    if (other != null) {
+                        variables.wrong(
+                                name, port + ", which is " + other + " as well", "another port");
+                    }
+                });
+    }
+
+    private record Passwords(Secret superuser, Secret replication) {}
+
+    private Passwords passwords() {
+        return new Passwords(
+                variables.required(
+                        "POSTGRES_SUPERUSER_PASSWORD", "the password of the user postgres"),
+                variables.required(
+                        "POSTGRES_REPLICATION_PASSWORD", "the password of the user replicator"));
+    }
+
+    private Secret clusterSecret(Passwords passwords) {
+        Secret cluster = variables.secret("CLUSTER_SECRET");
+        if (cluster != null && cluster.reveal().length() < ClusterSecret.SHORTEST) {
+            variables.wrong(
+                    "CLUSTER_SECRET",
+                    cluster.reveal().length() + " characters",
+                    "at least " + ClusterSecret.SHORTEST);
+        }
+        // The same on every node, and nobody who lacks one of the two has it.
+        return cluster == null
+                ? passwords.superuser().derived("cluster " + passwords.replication().reveal())
+                : cluster;
+    }
+
+    private Logins logins(Passwords passwords, Secret cluster) {
+        Secret api = variables.secret("RESTAPI_PASSWORD");
+        return new Logins(
+                passwords.superuser(),
+                passwords.replication(),
+                Objects.requireNonNullElse(
+                        variables.matching(
+                                "RESTAPI_USERNAME",
+                                "[^\\s\\p{Cntrl}:]+",
+                                "a user name without blanks, line ends and colons"),
+                        "tamada"),
+                api == null ? cluster.derived("restapi") : api);
+    }
+
+    private Sources sources() {
+        List<URI> apis = new ArrayList<>();
+        for (String text : variables.list("LOCATION_API_URLS")) {
+            URI url = url(text);
+            if (url == null) {
+                variables.wrong(
+                        "LOCATION_API_URLS",
+                        "'" + withoutSecrets(text) + "'",
+                        "URLs such as " + USUAL_API);
+            } else {
+                apis.add(url);
+            }
+        }
+        List<String> hosts = variables.hosts("LOCATIONS", 1).stream().map(HostPort::host).toList();
+        List<String> names =
+                variables.hosts("LOCATION_DNS", 1).stream().map(HostPort::host).toList();
+        if (apis.isEmpty() && hosts.isEmpty() && names.isEmpty()) {
+            apis.add(URI.create(USUAL_API));
+        }
+        return new Sources(apis, hosts, names);
+    }
+
+    private static @Nullable URI url(String text) {
+        try {
+            URI url = new URI(text);
+            String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
+            boolean usable = scheme.equals("http") || scheme.equals("https");
+            return usable && url.getHost() != null && url.getRawQuery() == null ? url : null;
+        } catch (URISyntaxException malformed) {
+            return null;
+        }
+    }
+
+    /// A password may have any character, also those that should have been escaped.
+    static String withoutSecrets(String url) {
+        return url.replaceAll("//.*@", "//***@");
+    }
+
+    private Etcd etcd() {
+        return new Etcd(
+                variables.hosts("ETCD_HOSTS", 2379),
+                variables.flag("ETCD_VOTE", true),
+                Founding.AGREED,
+                (int)
+                        variables.number(
+                                "MIN_NODES",
+                                USUAL_FOUNDERS,
+                                1,
+                                MOST_FOUNDERS,
+                                "how many nodes have to be there before a new cluster begins"),
+                variables.duration("REMOVE_SILENT_AFTER", MembershipSettings.USUAL_SILENCE),
+                !variables.flag("MEMBERSHIP_DRY_RUN", false));
+    }
+
+    private Places places() {
+        Path data = variables.path("PGDATA", USUAL_DATA);
+        return new Places(data, volume(data));
+    }
+
+    /// The directory that has to outlive the container.
+    static Path volume(Path data) {
+        Path above = data.getParent();
+        return above == null ? data : above;
+    }
+
+    private @Nullable Proxy proxy() {
+        return variables.flag("HAPROXY", false)
+                ? new Proxy(
+                        variables.port("HAPROXY_WRITE_PORT", 5000),
+                        variables.port("HAPROXY_READ_PORT", 5001),
+                        variables.port("HAPROXY_STATISTICS_PORT", 8404))
+                : null;
+    }
+}

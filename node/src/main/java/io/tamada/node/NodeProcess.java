@@ -1,0 +1,159 @@
+package io.tamada.node;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.SettingsResult;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.NodeId;
+import io.tamada.node.etcd.ClusterSecret;
+import io.tamada.node.etcd.ClusterSecret.Signatures;
+import io.tamada.node.etcd.NodeCertificates;
+import io.tamada.platform.log.AgentLog;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.Privileges;
+import io.tamada.platform.runtime.Signals;
+import io.tamada.platform.runtime.Systemd;
+import io.tamada.platform.runtime.UncaughtFailure;
+import io.tamada.rest.greeting.GreetingKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a whole node in the foreground, as its environment says.
+public final class NodeProcess {
+
+    private static final int BAD_CONFIGURATION = 2;
+    private static final int NAME_DIGITS = 8;
+
+    /// The node was told to leave and could not. A container that has failed is started again.
+    private static final int HAS_STAYED = 1;
+
+    private NodeProcess() {}
+
+    /// @return the exit code of the process.
+    public static int run(Map<String, String> environment, AgentRunner runner) {
+        return switch (NodeEnvironment.read(environment)) {
+            case NodeEnvironment.Result.Refused(List<String> errors) -> refused(errors);
+            case NodeEnvironment.Result.Loaded(ContainerSettings settings) ->
+                    run(settings, environment, runner);
+        };
+    }
+
+    private static int refused(List<String> errors) {
+        errors.forEach(System.err::println);
+        return BAD_CONFIGURATION;
+    }
+
+    private static int run(
+            ContainerSettings container, Map<String, String> environment, AgentRunner runner) {
+        UncaughtFailure.install();
+        NodeSettings settings = container.node();
+        if (Privileges.dropFor(settings.places().data()) instanceof Privileges.Refused(var why)) {
+            return refused(List.of(why));
+        }
+        try {
+            VolumeFiles files = new VolumeFiles(settings.places().volume());
+            NodeId id = files.identity();
+            String name = container.name();
+            MemberName member =
+                    new MemberName(
+                            name == null ? "node-" + id.value().substring(0, NAME_DIGITS) : name);
+            NodeCertificates certificates = certificates(settings, Signatures.ED25519);
+            WrittenPatroniFile file =
+                    new WrittenPatroniFile(
+                            container, member, EtcdPlace.Tls.of(certificates), environment);
+            String host = ConfigurationWriter.guess(settings, null).host();
+            return switch (file.begin(host)) {
+                case SettingsResult.Refused(var errors, _) -> refused(errors);
+                case SettingsResult.Loaded(AgentSettings agent, var warnings) -> {
+                    try (AgentLog _ = AgentLog.start(agent.log())) {
+                        Logger log = LoggerFactory.getLogger(NodeProcess.class);
+                        warnings.forEach(log::warn);
+                        yield settings.etcd().isExternal()
+                                        && !OperatorRequest.leave(settings.places().volume())
+                                                .isDone()
+                                ? runner.run(agent, container.configuration(), null, _ -> {})
+                                : run(
+                                        new Parts(settings, files, certificates, agent, _ -> {}),
+                                        new ConfigurationWriter(settings, file),
+                                        container.configuration(),
+                                        runner);
+                    }
+                }
+            };
+        } catch (IOException failure) {
+            // A disk that is full for a while is no mistake in the configuration.
+            int _ = refused(List.of(FileFailure.text(failure)));
+            return 1;
+        } catch (InterruptedException told) {
+            Thread.currentThread().interrupt();
+            return 1;
+        }
+    }
+
+    static NodeCertificates certificates(NodeSettings settings, Signatures signatures) {
+        return new NodeCertificates(
+                new NodeDirectory(settings.places().volume()).tls(),
+                new ClusterSecret(settings.secret().reveal(), settings.application(), signatures),
+                InstantSource.system());
+    }
+
+    /// A container that is restarted by itself must not bring a node back that was told to go.
+    private static int idle(Logger log, OperatorRequest leave) throws InterruptedException {
+        log.warn(
+                "this node has left its cluster and does nothing; to bring it back, remove {} and"
+                        + " start it anew",
+                leave.file());
+        CountDownLatch told = new CountDownLatch(1);
+        Signals.onStop(told::countDown);
+        Signals.onReload(() -> {});
+        new Systemd(System.getenv()).ready();
+        told.await();
+        return 0;
+    }
+
+    /// What a whole node is made of.
+    ///
+    /// @param agent where etcd is, and how members are asked, stand in it.
+    /// @param observer receives the result of every cycle of the HA loop.
+    record Parts(
+            NodeSettings settings,
+            VolumeFiles files,
+            NodeCertificates certificates,
+            AgentSettings agent,
+            Consumer<Snapshot> observer) {}
+
+    /// Runs the agent with a node around it.
+    ///
+    /// @param configuration where the agent reads its settings again; null for the environment.
+    static int run(
+            Parts parts,
+            ConfigurationWriter writer,
+            @Nullable Path configuration,
+            AgentRunner runner)
+            throws IOException, InterruptedException {
+        Logger log = LoggerFactory.getLogger(NodeProcess.class);
+        log.info("this node is {}, {}", parts.agent().name(), parts.files().identity());
+        OperatorRequest leave = OperatorRequest.leave(parts.settings().places().volume());
+        if (leave.isDone()) {
+            return idle(log, leave);
+        }
+        GreetingKey key =
+                GreetingKeyFile.read(
+                        parts.certificates(),
+                        parts.settings().secret().derived("mark").reveal(),
+                        writer.guess(null).host());
+        try (WholeNode node = new WholeNode(parts, key, writer)) {
+            int code = runner.run(parts.agent(), configuration, node, parts.observer());
+            return code == 0 && !node.stop() ? HAS_STAYED : code;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.tamada.node;
+
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A file on the volume by which an operator asks something of the node, and by which the node
+/// answers. It needs nothing that may be away at such an hour, and outlives a restart.
+public final class OperatorRequest {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OperatorRequest.class);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+
+    /// How long somebody who wants etcd recovered waits for the answer.
+    public static final Duration RECOVERY_AWAITED = Duration.ofMinutes(2);
+
+    private static final String ASKED = "asked\n";
+    private static final String FORCED = "asked, whatever the others say\n";
+    private static final String DONE = "done: ";
+
+    /// What builds before the first release wrote.
+    private static final String FORMERLY_DONE = "has left";
+
+    private static final String REFUSED = "refused: ";
+
+    private final Path file;
+
+    private OperatorRequest(Path file) {
+        this.file = file;
+    }
+
+    /// To leave the cluster for good. The answer stays once it is done, so that a node that has
+    /// left does not come back by itself.
+    public static OperatorRequest leave(Path volume) {
+        return new OperatorRequest(volume.resolve("leave"));
+    }
+
+    /// To go on without etcd's majority.
+    public static OperatorRequest recoverEtcd(Path volume) {
+        return new OperatorRequest(volume.resolve("recover-etcd"));
+    }
+
+    /// @param words a sentence for the operator.
+    public record Answer(boolean done, String words) {}
+
+    public Path file() {
+        return file;
+    }
+
+    public void ask(boolean forced) throws IOException {
+        DurableFiles.replace(file, forced ? FORCED : ASKED);
+        // A command in a container is root's, and the node is not.
+        Path volume = file.toAbsolutePath().getParent();
+        if (volume != null && !Files.getOwner(file).equals(Files.getOwner(volume))) {
+            Files.setOwner(file, Files.getOwner(volume));
+        }
+    }
+
+    /// Whether the operator still waits for the answer.
+    public boolean isWaitedFor(Duration patience) {
+        try {
+            return Files.getLastModifiedTime(file)
+                    .toInstant()
+                    .isAfter(Instant.now().minus(patience));
+        } catch (IOException absent) {
+            return false;
+        }
+    }
+
+    /// Null when nobody asks.
+    public @Nullable Boolean askedByForce() {
+        return switch (text()) {
+            case ASKED -> false;
+            case FORCED -> true;
+            default -> null;
+        };
+    }
+
+    public void answer(Answer answer) {
+        try {
+            DurableFiles.replace(file, (answer.done() ? DONE : REFUSED) + answer.words() + "\n");
+        } catch (IOException failure) {
+            LOG.warn("cannot answer in {}: {}", file, FileFailure.text(failure));
+        }
+    }
+
+    /// Null while there is none.
+    public @Nullable Answer answer() {
+        String text = text().strip();
+        if (text.equals(FORMERLY_DONE)) {
+            return new Answer(true, "it has left its cluster");
+        }
+        if (text.startsWith(DONE)) {
+            return new Answer(true, text.substring(DONE.length()));
+        }
+        return text.startsWith(REFUSED)
+                ? new Answer(false, text.substring(REFUSED.length()))
+                : null;
+    }
+
+    public boolean isDone() {
+        Answer answer = answer();
+        return answer != null && answer.done();
+    }
+
+    /// Null when there is none in time.
+    public @Nullable Answer awaitAnswer(Duration patience) throws InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        Answer answer = answer();
+        while (answer == null && System.nanoTime() - end < 0) {
+            Thread.sleep(LOOK_AGAIN);
+            answer = answer();
+        }
+        return answer;
+    }
+
+    /// Whatever was asked is not asked any more.
+    public void forget() throws IOException {
+        Files.deleteIfExists(file);
+    }
+
+    private String text() {
+        try {
+            String text = DurableFiles.readOrNull(file);
+            return text == null ? "" : text;
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+}

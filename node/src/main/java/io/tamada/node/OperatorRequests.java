@@ -1,0 +1,86 @@
+package io.tamada.node;
+
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.MemberName;
+import io.tamada.platform.os.PosixKill;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What operators ask of a running node: to leave its cluster for good, and to go on without etcd's
+/// majority.
+final class OperatorRequests {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OperatorRequests.class);
+
+    private static final Duration ANSWER_HEARD_WITHIN = Duration.ofSeconds(2);
+
+    private final MemberName name;
+    private final OperatorRequest leave;
+    private final OperatorRequest recoverEtcd;
+    private final EtcdLeaveCheck etcdCheck;
+    private final MajorityLost majorityLost;
+    private volatile boolean leaving;
+
+    OperatorRequests(
+            Path volume, MemberName name, EtcdLeaveCheck etcdCheck, MajorityLost majorityLost) {
+        this.name = name;
+        this.leave = OperatorRequest.leave(volume);
+        this.recoverEtcd = OperatorRequest.recoverEtcd(volume);
+        this.etcdCheck = etcdCheck;
+        this.majorityLost = majorityLost;
+    }
+
+    /// Whether this process ends because the node leaves for good.
+    boolean isLeaving() {
+        return leaving;
+    }
+
+    /// Ends this process when the node was asked to leave and can.
+    void lookForLeave(@Nullable Snapshot snapshot) {
+        if (leaving || leave.askedByForce() == null) {
+            return;
+        }
+        String against = etcdCheck.whyNot();
+        if (against == null && snapshot != null && snapshot.view() != null) {
+            against =
+                    PostgresLeaveCheck.whyNot(
+                            snapshot.view(), name, snapshot.config().synchronous().isOn());
+        }
+        if (against != null) {
+            LOG.warn("asked to leave the cluster for good, and stays: {}", against);
+            leave.answer(new OperatorRequest.Answer(false, against));
+            return;
+        }
+        LOG.info("asked to leave the cluster for good");
+        leaving = true;
+        PosixKill.Sent _ = PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGTERM);
+    }
+
+    void answerLeave(boolean hasLeft) throws InterruptedException {
+        leave.answer(
+                new OperatorRequest.Answer(
+                        hasLeft,
+                        hasLeft
+                                ? "it has left its cluster"
+                                : "the others have not let it go in time"));
+        // The command that asked runs in this container, which ends with this process.
+        Thread.sleep(ANSWER_HEARD_WITHIN);
+    }
+
+    void lookForRecovery() throws InterruptedException {
+        // A request that was given up must not found a second cluster at some later start.
+        Boolean forced =
+                recoverEtcd.isWaitedFor(OperatorRequest.RECOVERY_AWAITED)
+                        ? recoverEtcd.askedByForce()
+                        : null;
+        if (forced != null) {
+            LOG.warn("asked to go on with this node's etcd member alone");
+            OperatorRequest.Answer answer = majorityLost.standAlone(forced);
+            LOG.warn("{}", answer.words());
+            recoverEtcd.answer(answer);
+        }
+    }
+}

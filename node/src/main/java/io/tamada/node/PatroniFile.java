@@ -1,0 +1,102 @@
+package io.tamada.node;
+
+import io.tamada.config.YamlText;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.net.HostPort;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The node's settings as a Patroni YAML file: the agent runs on it, and `tamada list` and
+/// `patronictl -c` find the cluster by it.
+final class PatroniFile {
+
+    private static final String HEAD =
+            """
+            # Written by `tamada node` from environment variables, at every start and when the node moves.
+            # What is changed here is lost; PATRONI_* variables lie over it.
+            """;
+
+    /// The map of system users that may connect over the socket as `postgres` without a password:
+    /// see {@link #hba}.
+    private static final String IDENT_MAP = "node";
+
+    private PatroniFile() {}
+
+    /// @param host where others reach the node.
+    /// @param user the account that the agent runs as.
+    static String render(
+            ContainerSettings settings,
+            MemberName name,
+            String host,
+            EtcdPlace store,
+            String user) {
+        Map<String, Object> file = new LinkedHashMap<>();
+        file.put("scope", settings.node().application());
+        file.put("name", name.value());
+        file.put("restapi", restApi(settings, host));
+        file.put("etcd3", store.section());
+        file.put("bootstrap", settings.cluster().bootstrap());
+        file.put("postgresql", postgresql(settings, host, user));
+        return HEAD + YamlText.block(file);
+    }
+
+    private static Map<String, Object> restApi(ContainerSettings settings, String host) {
+        int port = settings.node().ports().api();
+        return Map.of(
+                "listen",
+                new HostPort(settings.node().listen(), port).toString(),
+                "connect_address",
+                new HostPort(host, port).toString(),
+                "authentication",
+                Map.of(
+                        "username",
+                        settings.logins().apiUser(),
+                        "password",
+                        settings.logins().apiPassword().reveal()));
+    }
+
+    private static Map<String, Object> postgresql(
+            ContainerSettings settings, String host, String user) {
+        int port = settings.node().ports().postgres();
+        NodeSettings.Places places = settings.node().places();
+        return Map.of(
+                "listen",
+                new HostPort(settings.node().listen(), port).toString(),
+                "connect_address",
+                new HostPort(host, port).toString(),
+                "data_dir",
+                places.data().toString(),
+                "pgpass",
+                places.volume().resolve("pgpass").toString(),
+                "use_unix_socket",
+                true,
+                "authentication",
+                Map.of(
+                        "superuser",
+                        login("postgres", settings.logins().superuser().reveal()),
+                        "replication",
+                        login("replicator", settings.logins().replication().reveal())),
+                "parameters",
+                Map.of("unix_socket_directories", settings.sockets().toString()),
+                "pg_hba",
+                hba(),
+                "pg_ident",
+                List.of(IDENT_MAP + " root postgres", IDENT_MAP + " " + user + " postgres"));
+    }
+
+    private static Map<String, String> login(String user, String password) {
+        return Map.of("username", user, "password", password);
+    }
+
+    /// `docker exec NODE psql -U postgres` comes over the socket, as root or as the node's own
+    /// user; both could read the password anyway. Everybody else needs one. A volume may bring some
+    /// that are kept in the old form: `md5` takes both forms.
+    private static List<String> hba() {
+        return List.of(
+                "local all postgres peer map=" + IDENT_MAP,
+                "local all all md5",
+                "host replication replicator all scram-sha-256",
+                "host all all all md5");
+    }
+}

@@ -1,0 +1,199 @@
+package io.tamada.node;
+
+import io.tamada.config.SafeText;
+import io.tamada.config.Secret;
+import io.tamada.config.TextFile;
+import io.tamada.core.net.HostPort;
+import io.tamada.core.time.Durations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reads environment variables, each of which may also be given as `NAME_FILE`, the path of a file
+/// that holds the value. Collects what is wrong, so that one start reports all of it.
+final class Variables {
+
+    private static final String FILE_SUFFIX = "_FILE";
+    private static final int HIGHEST_PORT = 65_535;
+
+    private final Map<String, String> environment;
+    private final List<String> errors = new ArrayList<>();
+
+    Variables(Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
+    }
+
+    /// One line each: the variable, what was found, what was expected. Never a secret.
+    List<String> errors() {
+        return List.copyOf(errors);
+    }
+
+    /// @param found never a secret; a character that nobody would see is named.
+    void wrong(String name, String found, String expected) {
+        errors.add("environment variable " + name + ": found " + found + ", expected " + expected);
+    }
+
+    /// The value; null when the variable is absent or empty.
+    @Nullable String text(String name) {
+        String value = environment.getOrDefault(name, "");
+        String file = environment.getOrDefault(name + FILE_SUFFIX, "");
+        if (file.isEmpty()) {
+            return value.isEmpty() ? null : value;
+        }
+        if (!value.isEmpty()) {
+            wrong(name, name + FILE_SUFFIX + " as well", "one of the two");
+            return null;
+        }
+        try {
+            String read = TextFile.read(Path.of(file)).stripTrailing();
+            if (read.isEmpty()) {
+                wrong(name + FILE_SUFFIX, file + ", which is empty", "a file with the value");
+            }
+            return read.isEmpty() ? null : read;
+        } catch (IOException | IllegalArgumentException unreadable) {
+            wrong(
+                    name + FILE_SUFFIX,
+                    file + " (" + unreadable.getClass().getSimpleName() + ")",
+                    "a file that can be read, with the value");
+            return null;
+        }
+    }
+
+    String text(String name, String absent) {
+        String value = text(name);
+        return value == null ? absent : value;
+    }
+
+    /// A value that matches a pattern; what it means stands in `expected`.
+    @Nullable String matching(String name, String pattern, String expected) {
+        String value = text(name);
+        if (value != null && !value.matches(pattern)) {
+            wrong(name, SafeText.text(value), expected);
+            return null;
+        }
+        return value;
+    }
+
+    @Nullable Secret secret(String name) {
+        String value = text(name);
+        if (value != null && value.chars().anyMatch(Character::isISOControl)) {
+            wrong(name, "a line break or another control character in it", "one line");
+            return null;
+        }
+        return value == null ? null : new Secret(value);
+    }
+
+    /// Stands for an absent one after the error, so that reading can go on.
+    Secret required(String name, String meaning) {
+        int before = errors.size();
+        Secret value = secret(name);
+        if (value == null && errors.size() == before) {
+            wrong(name, "nothing", meaning + " (or " + name + FILE_SUFFIX + ")");
+        }
+        return value == null ? new Secret("") : value;
+    }
+
+    int port(String name, int absent) {
+        return (int) number(name, absent, 1, HIGHEST_PORT, "a port between 1 and 65535");
+    }
+
+    long number(String name, long absent, long least, long most, String expected) {
+        String value = text(name);
+        if (value == null) {
+            return absent;
+        }
+        if (value.strip().matches("[0-9]{1,9}")) {
+            long number = Long.parseLong(value.strip());
+            if (number >= least && number <= most) {
+                return number;
+            }
+        }
+        wrong(name, SafeText.text(value), expected);
+        return absent;
+    }
+
+    boolean flag(String name, boolean absent) {
+        return choice(name, absent ? "true" : "false", "true", "false").equals("true");
+    }
+
+    /// In lower case; yes and no in their usual spellings count as true and false.
+    String choice(String name, String absent, String... choices) {
+        String value = text(name);
+        if (value == null) {
+            return absent;
+        }
+        String small = value.strip().toLowerCase(Locale.ROOT);
+        String plain =
+                switch (small) {
+                    case "yes", "on", "1" -> "true";
+                    case "no", "off", "0" -> "false";
+                    default -> small;
+                };
+        if (!List.of(choices).contains(plain)) {
+            wrong(name, SafeText.text(value), "one of " + String.join(", ", choices));
+            return absent;
+        }
+        return plain;
+    }
+
+    Duration duration(String name, Duration absent) {
+        String value = text(name);
+        Duration time = value == null ? absent : Durations.parse(value);
+        if (time == null || !time.isPositive()) {
+            wrong(
+                    name,
+                    SafeText.text(String.valueOf(value)),
+                    "a length of time such as 90min, 3h or 2d");
+            return absent;
+        }
+        return time;
+    }
+
+    /// Parts between commas or blanks.
+    List<String> list(String name) {
+        List<String> parts = new ArrayList<>();
+        for (String part : text(name, "").split("[,\\s]+", -1)) {
+            if (!part.isEmpty()) {
+                parts.add(part);
+            }
+        }
+        return parts;
+    }
+
+    /// Names or addresses, a port behind them if one is allowed; an IPv6 address in brackets.
+    List<HostPort> hosts(String name, int absentPort) {
+        List<HostPort> hosts = new ArrayList<>();
+        for (String part : list(name)) {
+            HostPort host = HostPort.parse(part, absentPort);
+            if (host == null || host.host().equals("*")) {
+                wrong(
+                        name,
+                        SafeText.text(part),
+                        "a host name or an address, with or without a port");
+            } else {
+                hosts.add(host);
+            }
+        }
+        return hosts;
+    }
+
+    Path path(String name, String absent) {
+        String value = text(name, absent);
+        // Cut off or not, it would be another directory than the one that was meant.
+        boolean unclean =
+                !value.equals(value.strip()) || value.chars().anyMatch(Character::isISOControl);
+        if (!value.startsWith("/") || unclean) {
+            wrong(
+                    name,
+                    SafeText.text(value),
+                    "an absolute path" + (unclean ? ", without a blank or a line end at it" : ""));
+            return Path.of(absent);
+        }
+        return Path.of(value);
+    }
+}

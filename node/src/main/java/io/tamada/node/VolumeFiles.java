@@ -1,0 +1,156 @@
+package io.tamada.node;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.KnownCluster;
+import io.tamada.core.membership.KnownCluster.KnownNode;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.membership.NodeId;
+import io.tamada.core.port.NodeFiles;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a node keeps of itself beside the data directory: who it is, and whom it knows.
+final class VolumeFiles implements NodeFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeFiles.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    static final String IDENTITY = "node-id";
+    private static final String MEMORY = "known-cluster.json";
+    private static final int ID_BYTES = 16;
+
+    private final Path directory;
+
+    VolumeFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /// The node's id, made at the first start and never again.
+    ///
+    /// @throws IOException when there is no telling who this is; another id would make another
+    ///     node of it.
+    NodeId identity() throws IOException {
+        Path file = directory.resolve(IDENTITY);
+        String known = DurableFiles.readOrNull(file);
+        if (known != null) {
+            try {
+                return new NodeId(known.strip());
+            } catch (IllegalArgumentException torn) {
+                throw new IOException(
+                        file + " does not hold a node id; restore it, or start on an empty volume",
+                        torn);
+            }
+        }
+        byte[] bytes = new byte[ID_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        NodeId made = new NodeId(HexFormat.of().formatHex(bytes));
+        DurableFiles.replace(file, made.value() + "\n");
+        return made;
+    }
+
+    @Override
+    public Memory read() {
+        Path file = directory.resolve(MEMORY);
+        try {
+            String text = DurableFiles.readOrNull(file);
+            return text == null ? new Memory.None() : new Memory.Known(cluster(text));
+        } catch (JsonProcessingException | IllegalArgumentException torn) {
+            return new Memory.Unreadable(file + " is damaged");
+        } catch (IOException unreadable) {
+            return new Memory.Unreadable(FileFailure.text(unreadable));
+        }
+    }
+
+    @Override
+    public boolean write(KnownCluster known) {
+        try {
+            DurableFiles.replace(directory.resolve(MEMORY), text(known));
+            return true;
+        } catch (IOException failure) {
+            LOG.error("cannot remember the cluster: {}", FileFailure.text(failure));
+            return false;
+        }
+    }
+
+    private static String text(KnownCluster known) {
+        ObjectNode root = JSON.createObjectNode();
+        root.put("cluster", known.clusterId());
+        root.put("member", known.memberId());
+        NodeId founder = known.founder();
+        root.put("founder", founder == null ? null : founder.value());
+        ArrayNode members = root.putArray("members");
+        for (EtcdMember member : known.members()) {
+            ObjectNode one = members.addObject();
+            one.put("id", member.id());
+            one.put("name", member.name());
+            one.put("learner", member.learner());
+            member.peerUrls().forEach(one.putArray("peer_urls")::add);
+            member.clientUrls().forEach(one.putArray("client_urls")::add);
+        }
+        ArrayNode nodes = root.putArray("nodes");
+        for (KnownNode node : known.nodes()) {
+            NodeAddress address = node.address();
+            nodes.addObject()
+                    .put("id", node.id().value())
+                    .put("host", address.host())
+                    .put("api", address.apiPort())
+                    .put("postgres", address.postgresPort())
+                    .put("etcd_client", address.etcdClientPort())
+                    .put("etcd_peer", address.etcdPeerPort());
+        }
+        return root.toPrettyString() + "\n";
+    }
+
+    private static KnownCluster cluster(String text) throws IOException {
+        JsonNode root = JSON.readTree(text);
+        if (!root.path("cluster").isIntegralNumber()) {
+            throw new IllegalArgumentException("no cluster id");
+        }
+        List<EtcdMember> members = new ArrayList<>();
+        for (JsonNode member : root.path("members")) {
+            members.add(
+                    new EtcdMember(
+                            member.path("id").asLong(),
+                            member.path("name").asText(),
+                            texts(member.path("peer_urls")),
+                            texts(member.path("client_urls")),
+                            member.path("learner").asBoolean()));
+        }
+        List<KnownNode> nodes = new ArrayList<>();
+        for (JsonNode node : root.path("nodes")) {
+            nodes.add(
+                    new KnownNode(
+                            new NodeId(node.path("id").asText()),
+                            new NodeAddress(
+                                    node.path("host").asText(),
+                                    node.path("api").asInt(),
+                                    node.path("postgres").asInt(),
+                                    node.path("etcd_client").asInt(),
+                                    node.path("etcd_peer").asInt())));
+        }
+        return new KnownCluster(
+                root.path("cluster").asLong(),
+                root.path("member").asLong(),
+                members,
+                nodes,
+                root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null);
+    }
+
+    private static List<String> texts(JsonNode list) {
+        List<String> texts = new ArrayList<>();
+        list.forEach(text -> texts.add(text.asText()));
+        return texts;
+    }
+}

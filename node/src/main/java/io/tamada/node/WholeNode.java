@@ -1,0 +1,401 @@
+package io.tamada.node;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NodeDirectory;
+import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.Departures;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.loop.MembershipBoard;
+import io.tamada.core.loop.MembershipLoop;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.LastingName;
+import io.tamada.core.membership.MembershipRule;
+import io.tamada.core.membership.MembershipSettings;
+import io.tamada.core.membership.MembershipStatus;
+import io.tamada.core.membership.MembershipStep;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.membership.NodeId;
+import io.tamada.core.membership.ThisNode;
+import io.tamada.dcs.EtcdDepartures;
+import io.tamada.dcs.EtcdNodeRecords;
+import io.tamada.dcs.EtcdUpkeep;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.node.discovery.LocationSources;
+import io.tamada.node.etcd.LocalEtcdSettings;
+import io.tamada.node.etcd.SupervisedEtcd;
+import io.tamada.platform.runtime.SystemClock;
+import io.tamada.platform.runtime.Waker;
+import io.tamada.rest.greeting.GreetingApi;
+import io.tamada.rest.greeting.GreetingKey;
+import io.tamada.rest.peer.HttpGreeters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What makes a whole node of an agent: its etcd member, and the thread that looks after who
+/// belongs together. It begins before the agent and ends after it.
+final class WholeNode implements NodeServices, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WholeNode.class);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration LEAVES_WITHIN = Duration.ofSeconds(30);
+    private static final Duration ETCD_STOPS_WITHIN = Duration.ofSeconds(15);
+    private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration AFTER_BUG = Duration.ofSeconds(5);
+    private static final Duration OPERATOR_LOOKED_FOR_EVERY = Duration.ofSeconds(1);
+    private static final Duration TURN_ENDS_WITHIN = Duration.ofSeconds(2);
+    private static final long WORTH_THE_WORK_BYTES = 100L << 20;
+    private static final Duration TURN_WHILE_LEAVING = Duration.ofSeconds(1);
+
+    private final NodeSettings settings;
+    private final NodeId id;
+    private final MemberName name;
+    private final ConfigurationWriter configuration;
+    private final MembershipBoard board = new MembershipBoard();
+    private final GreetingApi desk;
+    private final EtcdConnection connection;
+    private final EtcdDepartures departures;
+    private final SupervisedEtcd etcd;
+    private final MembershipLoop loop;
+    private final Thread thread;
+    private final Waker waker = new Waker();
+    private final OperatorRequests requests;
+    private final VoteHandover voteHandover;
+    private final EtcdCaretaker caretaker;
+    private final CertificateWatch certificates;
+    private final @Nullable ProxyKeeper proxy;
+    private final @Nullable LastLife remembered;
+    private final @Nullable LastingName lasting = ContainerName.find();
+
+    private final BeginMark mark;
+
+    private volatile Runnable reload = () -> {};
+    private volatile boolean ended;
+    private volatile boolean resigns;
+    private volatile boolean leaves;
+    private volatile @Nullable SnapshotBoard snapshots;
+
+    WholeNode(NodeProcess.Parts parts, GreetingKey key, ConfigurationWriter configuration)
+            throws IOException {
+        VolumeFiles files = parts.files();
+        this.settings = parts.settings();
+        this.id = files.identity();
+        this.name = parts.agent().name();
+        this.configuration = configuration;
+        this.remembered = LastLife.of(files, id);
+        this.certificates = new CertificateWatch(parts.certificates(), () -> reload.run());
+        this.mark = new BeginMark(new NodeDirectory(settings.places().volume()).begin());
+        SystemClock clock = new SystemClock();
+        desk = new GreetingApi(key, clock);
+        connection = EtcdConnection.open(SettingsMapping.etcd(parts.agent().etcd3()));
+        connection.follow(storeUrls());
+        departures =
+                new EtcdDepartures(
+                        connection.kv(), parts.agent().namespace(), settings.application());
+        etcd =
+                new SupervisedEtcd(
+                                LocalEtcdSettings.forTtl(
+                                        settings.places().volume().resolve("etcd"),
+                                        id,
+                                        settings.application(),
+                                        LastKnownConfig.of(parts.agent()).ttl(),
+                                        parts.agent().tamada().node() == null),
+                                parts.certificates(),
+                                connection.cluster())
+                        .start();
+        requests =
+                new OperatorRequests(
+                        settings.places().volume(),
+                        name,
+                        new EtcdLeaveCheck(connection.cluster(), id, this::nameOf),
+                        new MajorityLost(
+                                connection.cluster(), etcd::standAlone, files, id, this::nameOf));
+        voteHandover =
+                new VoteHandover(
+                        connection.cluster(),
+                        new PatroniControlStore(
+                                connection.kv(), parts.agent().namespace(), settings.application()),
+                        id,
+                        name);
+        caretaker =
+                new EtcdCaretaker(
+                        connection.cluster(),
+                        new EtcdUpkeep(
+                                connection.cluster(),
+                                connection.maintenance(),
+                                WORTH_THE_WORK_BYTES),
+                        id);
+        NodeSettings.Sources sources = settings.sources();
+        loop =
+                new MembershipLoop(
+                        new MembershipLoop.Ports(
+                                new LocationSources(
+                                        settings.application(),
+                                        sources.apis(),
+                                        sources.names(),
+                                        sources.hosts()),
+                                new HttpGreeters(
+                                        key,
+                                        desk,
+                                        parts.agent().rest().tls() != null,
+                                        SettingsMapping.peers(parts.agent())),
+                                etcd,
+                                connection.cluster(),
+                                new EtcdNodeRecords(
+                                        connection.kv(),
+                                        clock,
+                                        parts.agent().namespace(),
+                                        settings.application()),
+                                files,
+                                clock,
+                                new MembershipLog()),
+                        new MembershipSettings(
+                                settings.etcd().founding(),
+                                settings.etcd().founders(),
+                                /* tls= */ true,
+                                settings.etcd().silence(),
+                                Math.clamp(sources.count(), 1, 2)),
+                        this::thisNode,
+                        board,
+                        settings.etcd().changes()
+                                ? MembershipLoop.Planners.USUAL
+                                : MembershipLoop.Planners.DRY);
+        proxy =
+                settings.proxy() == null
+                        ? null
+                        : new ProxyKeeper(
+                                        settings.proxy(),
+                                        settings.listen(),
+                                        settings.places().volume(),
+                                        this::snapshot)
+                                .start();
+        thread = Thread.ofPlatform().name("membership").daemon().unstarted(this::run);
+    }
+
+    /// Null until the agent has looked for the first time.
+    private @Nullable Snapshot snapshot() {
+        SnapshotBoard seen = snapshots;
+        return seen == null ? null : seen.latest();
+    }
+
+    private String nameOf(EtcdMember member) {
+        return board.latest().nameOf(member);
+    }
+
+    private ThisNode thisNode() {
+        Snapshot snapshot = snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        SyncState sync = view == null ? null : view.sync();
+        List<MemberName> synchronous = new ArrayList<>();
+        if (sync != null) {
+            sync.standbys().forEach(standby -> synchronous.add(new MemberName(standby)));
+        }
+        return new ThisNode(
+                id,
+                name,
+                configuration.guess(remembered == null ? null : remembered.address()),
+                lasting,
+                configuration.isHostGiven(),
+                settings.etcd().vote(),
+                leaves,
+                StoredSystem.identifier(settings.places().data()),
+                view == null || view.leader() == null ? null : view.leader().name(),
+                synchronous);
+    }
+
+    @Override
+    public NodeId id() {
+        return id;
+    }
+
+    @Override
+    public Path directory() {
+        return settings.places().volume();
+    }
+
+    @Override
+    public GreetingApi greetings() {
+        return desk;
+    }
+
+    @Override
+    public MembershipStatus membership() {
+        return board.latest();
+    }
+
+    @Override
+    public Supplier<List<String>> storeUrls() {
+        return () -> {
+            List<String> urls = board.latest().clientUrls();
+            return urls.isEmpty() && remembered != null ? remembered.urls() : urls;
+        };
+    }
+
+    @Override
+    public @Nullable AgentSettings settle(
+            SnapshotBoard known, Runnable reload, BooleanSupplier stops)
+            throws InterruptedException {
+        snapshots = known;
+        this.reload = reload;
+        thread.start();
+        caretaker.start();
+        if (remembered != null) {
+            return begin(remembered.address(), remembered.urls(), reload);
+        }
+        while (!stops.getAsBoolean()) {
+            MembershipStatus status = board.latest();
+            NodeAddress address = status.address();
+            if (address != null && !status.members().isEmpty()) {
+                return begin(address, status.clientUrls(), reload);
+            }
+            Thread.sleep(LOOK_AGAIN);
+        }
+        return null;
+    }
+
+    private AgentSettings begin(NodeAddress address, List<String> urls, Runnable reload) {
+        AgentSettings settled = configuration.write(address, urls);
+        configuration.follow(board, reload);
+        return settled;
+    }
+
+    private void run() {
+        try {
+            while (!ended) {
+                Circumstances before = circumstances();
+                pause(turn(), before);
+            }
+            if (resigns) {
+                loop.resign();
+            }
+        } catch (InterruptedException told) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// @return how long the next turn can wait.
+    private Duration turn() throws InterruptedException {
+        try {
+            // First: a node that was away for long asks etcd whether it still belongs there.
+            certificates.look(host());
+            Duration pause = loop.tick();
+            configuration.moved();
+            mark.look(board.latest(), snapshot());
+            return pause;
+        } catch (RuntimeException bug) {
+            LOG.error("a turn of the membership loop has failed, which is a bug; going on", bug);
+            return AFTER_BUG;
+        }
+    }
+
+    /// Where others reach this node, as far as that is known.
+    private String host() {
+        NodeAddress known = board.latest().address();
+        return known != null
+                ? known.host()
+                : configuration.guess(remembered == null ? null : remembered.address()).host();
+    }
+
+    /// The facts whose change requires a cycle of the membership loop at once.
+    private record Circumstances(
+            @Nullable MemberName primary, @Nullable Departures departures, boolean etcdRuns) {}
+
+    private Circumstances circumstances() {
+        Snapshot snapshot = snapshot();
+        ClusterView view = snapshot == null ? null : snapshot.view();
+        return new Circumstances(
+                view == null || view.leader() == null ? null : view.leader().name(),
+                view == null ? null : view.departures(),
+                etcd.observe().running());
+    }
+
+    /// An operator's request does not wait for the next turn.
+    private void pause(Duration pause, Circumstances before) throws InterruptedException {
+        long end = System.nanoTime() + pause.toNanos();
+        boolean woken = false;
+        while (!woken && !ended && System.nanoTime() - end < 0) {
+            // Before etcd has answered for the first time nobody knows what speaks against leaving.
+            if (!board.latest().members().isEmpty()) {
+                requests.lookForLeave(snapshot());
+            }
+            requests.lookForRecovery();
+            woken = waker.sleep(OPERATOR_LOOKED_FOR_EVERY) || !circumstances().equals(before);
+        }
+    }
+
+    /// Ends what is beside the agent, after PostgreSQL: leaves the cluster if that is meant, hands
+    /// etcd's leadership over, and ends etcd.
+    ///
+    /// @return false when it was to leave for good, and the others have not let it go.
+    boolean stop() throws InterruptedException {
+        boolean forGood = requests.isLeaving();
+        boolean hasLeft = (forGood || settings.leaveOnStop()) && leave();
+        if (forGood) {
+            requests.answerLeave(hasLeft);
+        }
+        resigns = true;
+        endThread();
+        thread.join(TURN_ENDS_WITHIN);
+        if (proxy != null) {
+            proxy.stop();
+        }
+        if (!hasLeft && board.latest().members().size() == 2) {
+            voteHandover.await();
+        }
+        if (!etcd.stopWithin(ETCD_STOPS_WITHIN)) {
+            LOG.warn("etcd has not ended in time");
+        }
+        return hasLeft || !forGood;
+    }
+
+    /// @return whether the others have let it go.
+    private boolean leave() throws InterruptedException {
+        leaves = true;
+        // Before the member key expires, so that the leader does not report a failed member. If
+        // this write fails, the departure is recorded when the node's record is deleted.
+        var _ = departures.announce(name, ANNOUNCE_TIMEOUT);
+        long end = System.nanoTime() + LEAVES_WITHIN.toNanos();
+        while (System.nanoTime() - end < 0) {
+            MembershipStep last = board.latest().last();
+            if (last != null && last.rule() == MembershipRule.HAS_LEFT) {
+                LOG.info("this node has left its cluster");
+                return true;
+            }
+            // The usual pace of the loop is for nodes that stay.
+            waker.wake();
+            Thread.sleep(TURN_WHILE_LEAVING);
+        }
+        LOG.warn("the others have not let this node go in time; they will, its record says so");
+        return false;
+    }
+
+    private void endThread() {
+        ended = true;
+        waker.wake();
+    }
+
+    /// Leaves etcd and HAProxy running for the next agent.
+    @Override
+    public void close() {
+        endThread();
+        caretaker.close();
+        if (proxy != null) {
+            proxy.close();
+        }
+        etcd.close();
+        connection.close();
+    }
+}

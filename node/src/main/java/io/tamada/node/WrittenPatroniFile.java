@@ -1,0 +1,74 @@
+package io.tamada.node;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.net.HostPort;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// The Patroni file of a container, which the node writes whole.
+final class WrittenPatroniFile implements ConfigurationWriter.Target {
+
+    private final ContainerSettings settings;
+    private final MemberName name;
+    private final EtcdPlace.Tls tls;
+    private final Map<String, String> environment;
+
+    /// @param tls of the nodes' own etcd.
+    WrittenPatroniFile(
+            ContainerSettings settings,
+            MemberName name,
+            EtcdPlace.Tls tls,
+            Map<String, String> environment) {
+        this.settings = settings;
+        this.name = name;
+        this.tls = tls;
+        this.environment = Map.copyOf(environment);
+    }
+
+    /// Before the node knows more than its environment.
+    ///
+    /// @throws IOException when it cannot be written.
+    SettingsResult begin(String host) throws IOException {
+        NodeSettings.Etcd etcd = settings.node().etcd();
+        return renew(
+                host,
+                etcd.isExternal()
+                        ? new EtcdPlace(etcd.hosts(), null)
+                        : nodes(List.of(new HostPort(host, settings.node().ports().etcdClient()))));
+    }
+
+    private EtcdPlace nodes(List<HostPort> hosts) {
+        return new EtcdPlace(hosts, tls);
+    }
+
+    private SettingsResult renew(String host, EtcdPlace etcd) throws IOException {
+        DurableFiles.replace(
+                place(settings.configuration()),
+                PatroniFile.render(settings, name, host, etcd, System.getProperty("user.name")));
+        return SettingsReader.read(settings.configuration(), environment);
+    }
+
+    /// A link may lead out of a directory that cannot be written, as the image's does.
+    private static Path place(Path file) throws IOException {
+        return Files.isSymbolicLink(file)
+                ? file.resolveSibling(Files.readSymbolicLink(file))
+                : file;
+    }
+
+    @Override
+    public AgentSettings write(String host, List<HostPort> etcd) throws IOException {
+        return switch (renew(host, nodes(etcd))) {
+            case SettingsResult.Loaded(AgentSettings loaded, _) -> loaded;
+            case SettingsResult.Refused(var errors, _) ->
+                    throw new IllegalStateException(
+                            "our own file has mistakes: " + String.join("; ", errors));
+        };
+    }
+}

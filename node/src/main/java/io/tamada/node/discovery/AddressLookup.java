@@ -1,0 +1,68 @@
+package io.tamada.node.discovery;
+
+import io.tamada.core.membership.LocationAnswer;
+import io.tamada.core.membership.LocationAnswer.Listed;
+import io.tamada.core.membership.LocationAnswer.Location;
+import io.tamada.core.membership.LocationAnswer.Useless;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// All addresses of one name. The lookup is a native call that no deadline reaches, so it has a
+/// thread of its own, and there is never a second one while the first still waits.
+final class AddressLookup {
+
+    private final String name;
+    private @Nullable CompletableFuture<LocationAnswer> pending;
+
+    AddressLookup(String name) {
+        this.name = name;
+    }
+
+    void begin() {
+        if (pending == null || pending.isDone()) {
+            CompletableFuture<LocationAnswer> asked = new CompletableFuture<>();
+            pending = asked;
+            Thread.ofPlatform().daemon().name("dns").start(() -> asked.complete(lookUp()));
+        }
+    }
+
+    /// @param endNanos an instant of `System.nanoTime`.
+    LocationAnswer answerBy(long endNanos) {
+        if (pending == null) {
+            return new Useless(source(), "not asked");
+        }
+        try {
+            return pending.get(Math.max(1, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException late) {
+            return new Useless(source(), "no answer in time");
+        } catch (ExecutionException bug) {
+            return new Useless(source(), String.valueOf(bug.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new Useless(source(), "interrupted");
+        }
+    }
+
+    private String source() {
+        return "DNS " + name;
+    }
+
+    private LocationAnswer lookUp() {
+        try {
+            List<Location> found = new ArrayList<>();
+            for (InetAddress address : InetAddress.getAllByName(name)) {
+                found.add(new Location(address.getHostAddress(), 0));
+            }
+            return new Listed(source(), found);
+        } catch (UnknownHostException | SecurityException unknown) {
+            return new Useless(source(), "no address is known");
+        }
+    }
+}

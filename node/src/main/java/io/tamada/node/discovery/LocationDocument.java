@@ -1,0 +1,117 @@
+package io.tamada.node.discovery;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.core.membership.LocationAnswer.Location;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The answer of `GET /apps/location/NAME`. Strict: one row that cannot be read makes the answer
+/// useless, because what is missing in a list counts as absent.
+final class LocationDocument {
+
+    /// Ten times what the platform allows.
+    private static final int MOST_ROWS = 1000;
+
+    private static final int SHOWN = 80;
+
+    /// A host, and perhaps the port of the platform's own API there.
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "\\[([0-9A-Fa-f:.]{2,45})](?::[0-9]{1,5})?"
+                            + "|([0-9A-Za-z][0-9A-Za-z.-]{0,252})(?::[0-9]{1,5})?"
+                            + "|([0-9A-Fa-f:.]{2,45})");
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper()
+                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private LocationDocument() {}
+
+    /// Why an answer cannot be used, in words for people.
+    static final class UselessException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        UselessException(String reason) {
+            super(reason);
+        }
+    }
+
+    /// A host that is listed more than once counts once: several nodes may share an address, and
+    /// the later expiry is the one that holds.
+    static List<Location> parse(String text, String application) throws UselessException {
+        JsonNode root;
+        try {
+            root = JSON.readTree(text);
+        } catch (JsonProcessingException other) {
+            throw new UselessException("not JSON: '" + shown(text) + "'");
+        }
+        String status = root.path("status").asText();
+        JsonNode data = root.path("data");
+        if (!status.equals("success")) {
+            String message = data.path("message").asText();
+            throw new UselessException(
+                    "status '"
+                            + shown(status)
+                            + "'"
+                            + (message.isEmpty() ? "" : ": " + shown(message)));
+        }
+        if (!data.isArray()) {
+            throw new UselessException("data is no list");
+        }
+        if (data.size() > MOST_ROWS) {
+            throw new UselessException(data.size() + " rows, more than " + MOST_ROWS);
+        }
+        Map<String, Long> expiries = new LinkedHashMap<>();
+        for (JsonNode row : data) {
+            String name = row.path("name").asText();
+            if (!name.equals(application)) {
+                throw new UselessException(
+                        "a row is of '" + shown(name) + "', not of '" + application + "'");
+            }
+            expiries.merge(host(row.path("ip")), expiry(row.path("expireAt")), Math::max);
+        }
+        List<Location> locations = new ArrayList<>(expiries.size());
+        expiries.forEach((host, expiry) -> locations.add(new Location(host, expiry)));
+        return locations;
+    }
+
+    private static String host(JsonNode ip) throws UselessException {
+        Matcher address = ADDRESS.matcher(ip.isTextual() ? ip.asText() : "");
+        if (address.matches()) {
+            for (int group = 1; group <= address.groupCount(); group++) {
+                if (address.group(group) != null) {
+                    return address.group(group);
+                }
+            }
+        }
+        throw new UselessException("a row has the address '" + shown(ip.asText()) + "'");
+    }
+
+    private static long expiry(JsonNode moment) throws UselessException {
+        if (moment.isMissingNode() || moment.isNull()) {
+            return 0;
+        }
+        try {
+            return Instant.parse(moment.asText()).toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException other) {
+            throw new UselessException("a row expires at '" + shown(moment.asText()) + "'");
+        }
+    }
+
+    /// It comes from elsewhere: printable, and not too long.
+    static String shown(String text) {
+        String clean = text.replaceAll("[^ -~]+", " ").strip();
+        return clean.length() <= SHOWN ? clean : clean.substring(0, SHOWN) + "...";
+    }
+}

@@ -1,0 +1,97 @@
+package io.tamada.node.discovery;
+
+import io.tamada.core.membership.LocationAnswer;
+import io.tamada.core.membership.LocationAnswer.Listed;
+import io.tamada.core.membership.LocationAnswer.Location;
+import io.tamada.core.membership.LocationAnswer.Useless;
+import io.tamada.core.port.Locations;
+import io.tamada.platform.http.WebQuestions;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Every source that a node is told of: location APIs first, then names in DNS, then a fixed list.
+public final class LocationSources implements Locations {
+
+    private static final int OK = 200;
+
+    private final String application;
+    private final List<URI> apis;
+    private final List<AddressLookup> names;
+    private final List<String> hosts;
+    private final WebQuestions web = new WebQuestions();
+    private final RandomGenerator random = new SecureRandom();
+
+    /// @param apis base URLs; a login in one is sent, never shown.
+    /// @param names whose every address in DNS is a node's.
+    /// @param hosts a fixed list, which counts as one source.
+    public LocationSources(
+            String application, List<URI> apis, List<String> names, List<String> hosts) {
+        this.application = application;
+        this.apis = List.copyOf(apis);
+        this.names = names.stream().map(AddressLookup::new).toList();
+        this.hosts = List.copyOf(hosts);
+    }
+
+    @Override
+    public List<LocationAnswer> ask(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        names.forEach(AddressLookup::begin);
+        List<LocationAnswer> answers = new ArrayList<>();
+        if (!apis.isEmpty()) {
+            List<WebQuestions.Outcome> outcomes =
+                    web.get(apis.stream().map(this::question).toList(), timeout);
+            for (int i = 0; i < apis.size(); i++) {
+                answers.add(answer(shown(apis.get(i)), outcomes.get(i)));
+            }
+        }
+        for (AddressLookup name : names) {
+            answers.add(name.answerBy(end));
+        }
+        if (!hosts.isEmpty()) {
+            answers.add(
+                    new Listed(
+                            "the fixed list",
+                            hosts.stream().map(host -> new Location(host, 0)).toList()));
+        }
+        return answers;
+    }
+
+    /// The platform takes the name for a pattern and keeps an answer for half a minute for each
+    /// URL; a query that is new every time gets a new one.
+    private String question(URI base) {
+        String pattern = application.replaceAll("[.+*?^$(){}|\\[\\]\\\\]", "\\\\$0");
+        byte[] fresh = new byte[8];
+        random.nextBytes(fresh);
+        return base.toString().replaceAll("/+$", "")
+                + "/apps/location/"
+                + URLEncoder.encode(pattern, StandardCharsets.UTF_8)
+                + "?fresh="
+                + HexFormat.of().formatHex(fresh);
+    }
+
+    private LocationAnswer answer(String source, WebQuestions.Outcome outcome) {
+        return switch (outcome) {
+            case WebQuestions.Outcome.Nothing(String reason) -> new Useless(source, reason);
+            case WebQuestions.Outcome.Said(int status, _) when status != OK ->
+                    new Useless(source, "HTTP status " + status);
+            case WebQuestions.Outcome.Said(_, String body) -> {
+                try {
+                    yield new Listed(source, LocationDocument.parse(body, application));
+                } catch (LocationDocument.UselessException why) {
+                    yield new Useless(source, String.valueOf(why.getMessage()));
+                }
+            }
+        };
+    }
+
+    private static String shown(URI api) {
+        return api.toString().replaceAll("//[^/@]*@", "//");
+    }
+}

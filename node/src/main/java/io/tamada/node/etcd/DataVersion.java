@@ -1,0 +1,97 @@
+package io.tamada.node.etcd;
+
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Which etcd has last run on this member's data. etcd is upgraded one minor version at a time, and
+/// 3.6 trusts a list of members that only 3.5.26 and later have put right
+/// (https://etcd.io/docs/latest/upgrades/upgrade_3_6).
+final class DataVersion {
+
+    private static final int LARGEST_STEP = 1;
+    private static final int TRUSTS_THE_LIST = 6;
+    private static final int PUTS_IT_RIGHT = 26;
+
+    /// As etcd writes it into its database, where an older agent has left no note.
+    private static final Pattern STORED = Pattern.compile("clusterVersion3\\.(\\d{1,2})\\.");
+
+    private static final int BLOCK_BYTES = 1 << 20;
+    private static final int OVERLAP_BYTES = 32;
+
+    private final Path note;
+    private final Path database;
+
+    DataVersion(Path directory, Path data) {
+        this.note = directory.resolve("last-version");
+        this.database = data.resolve("member").resolve("snap").resolve("db");
+    }
+
+    /// @param patch -1 when it is not known.
+    private record Last(int minor, int patch) {}
+
+    void ranBy(EtcdProgram program) throws IOException {
+        boolean _ = DurableFiles.replace(note, program.version() + "\n");
+    }
+
+    /// Why this program must not be started on the data; null when it may. An older one is etcd's
+    /// own to judge.
+    @Nullable String whyNot(EtcdProgram program) throws IOException {
+        Last last = last();
+        if (last == null || program.minor() <= last.minor) {
+            return null;
+        }
+        int next = last.minor + LARGEST_STEP;
+        if (program.minor() > next) {
+            return "its data are of etcd 3.%d and this is %s: upgrade one minor version at a time, to 3.%d first"
+                    .formatted(last.minor, program.version(), next);
+        }
+        return program.minor() == TRUSTS_THE_LIST && last.patch < PUTS_IT_RIGHT
+                ? "its data are of etcd 3.%d%s and this is %s: let 3.%d.%d or later run on them first"
+                        .formatted(
+                                last.minor,
+                                last.patch < 0 ? "" : "." + last.patch,
+                                program.version(),
+                                last.minor,
+                                PUTS_IT_RIGHT)
+                : null;
+    }
+
+    private @Nullable Last last() throws IOException {
+        String text = DurableFiles.readOrNull(note);
+        Matcher version = EtcdProgram.VERSION.matcher(text == null ? "" : text);
+        if (version.find()) {
+            return new Last(Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));
+        }
+        int minor = stored();
+        return minor < 0 ? null : new Last(minor, -1);
+    }
+
+    /// The cluster's version only rises, and pages of before may still be there.
+    private int stored() throws IOException {
+        int highest = -1;
+        if (Files.notExists(database)) {
+            return highest;
+        }
+        try (InputStream in = Files.newInputStream(database)) {
+            String before = "";
+            for (byte[] block = in.readNBytes(BLOCK_BYTES);
+                    block.length > 0;
+                    block = in.readNBytes(BLOCK_BYTES)) {
+                String text = before + new String(block, StandardCharsets.ISO_8859_1);
+                Matcher found = STORED.matcher(text);
+                while (found.find()) {
+                    highest = Math.max(highest, Integer.parseInt(found.group(1)));
+                }
+                before = text.substring(Math.max(0, text.length() - OVERLAP_BYTES));
+            }
+        }
+        return highest;
+    }
+}

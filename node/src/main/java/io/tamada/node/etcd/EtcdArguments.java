@@ -1,0 +1,144 @@
+package io.tamada.node.etcd;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.net.HostPort;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The command line of etcd 3.4 and later for a small cluster.
+final class EtcdArguments {
+
+    /// Our keys take a few megabytes. etcd refuses writes beyond this, before the disk is full.
+    static final long QUOTA_BYTES = 512L << 20;
+
+    /// Nobody reads old revisions.
+    private static final String HISTORY_KEPT = "30m";
+
+    /// So many changes are kept in memory for members that are behind.
+    private static final int CHANGES_KEPT = 10_000;
+
+    private static final int FIRST_WITHOUT_EXPERIMENTS = 6;
+
+    private final LocalEtcdSettings settings;
+    private final @Nullable NodeCertificates certificates;
+
+    EtcdArguments(LocalEtcdSettings settings, @Nullable NodeCertificates certificates) {
+        this.settings = settings;
+        this.certificates = certificates;
+    }
+
+    Path data() {
+        return settings.directory().resolve("data");
+    }
+
+    /// What only counts while there are no data.
+    List<String> founding(NodeAddress self, String token) {
+        return List.of(
+                "--initial-cluster-state=new",
+                "--initial-cluster-token=" + token,
+                "--initial-cluster=" + settings.id() + "=" + peerUrl(self));
+    }
+
+    /// What only counts while there are no data. etcd wants to see every member, by the URLs that
+    /// the others know.
+    List<String> joining(NodeAddress self, List<EtcdMember> members) {
+        List<String> known = new ArrayList<>();
+        for (EtcdMember member : members) {
+            String name =
+                    member.peerUrls().contains(peerUrl(self))
+                            ? settings.id().value()
+                            : member.name().isEmpty()
+                                    ? "unstarted-" + Long.toHexString(member.id())
+                                    : member.name();
+            for (String url : member.peerUrls()) {
+                known.add(name + "=" + url);
+            }
+        }
+        return List.of(
+                "--initial-cluster-state=existing", "--initial-cluster=" + String.join(",", known));
+    }
+
+    /// @param minor of etcd's version 3.
+    /// @param own addresses of this machine's interfaces.
+    List<String> all(NodeAddress self, int minor, List<String> own) {
+        List<String> arguments = new ArrayList<>();
+        arguments.add("--name=" + settings.id());
+        arguments.add("--data-dir=" + data());
+        arguments.add("--listen-peer-urls=" + peerListener(self));
+        arguments.add("--initial-advertise-peer-urls=" + peerUrl(self));
+        arguments.add("--listen-client-urls=" + String.join(",", clientListeners(self, own)));
+        arguments.add("--advertise-client-urls=" + clientUrl(self));
+        arguments.add("--heartbeat-interval=" + settings.heartbeat().toMillis());
+        arguments.add("--election-timeout=" + settings.election().toMillis());
+        arguments.add("--pre-vote=true");
+        arguments.add("--quota-backend-bytes=" + QUOTA_BYTES);
+        arguments.add("--auto-compaction-mode=periodic");
+        arguments.add("--auto-compaction-retention=" + HISTORY_KEPT);
+        arguments.add("--logger=zap");
+        arguments.add("--log-outputs=stderr");
+        if (minor < FIRST_WITHOUT_EXPERIMENTS) {
+            arguments.add("--snapshot-count=" + CHANGES_KEPT);
+        }
+        if (certificates != null) {
+            for (String side : List.of("", "peer-")) {
+                arguments.add("--" + side + "cert-file=" + certificates.identity());
+                arguments.add("--" + side + "key-file=" + certificates.identity());
+                arguments.add("--" + side + "trusted-ca-file=" + certificates.authority());
+                arguments.add("--" + side + "client-cert-auth=true");
+            }
+            // The certificate proves the secret. Where a connection seems to come from, behind a
+            // container's network, proves nothing.
+            arguments.add(
+                    minor < FIRST_WITHOUT_EXPERIMENTS
+                            ? "--experimental-peer-skip-client-san-verification=true"
+                            : "--peer-skip-client-san-verification=true");
+        }
+        return arguments;
+    }
+
+    String peerUrl(NodeAddress self) {
+        return url(scheme(), self.host(), self.etcdPeerPort());
+    }
+
+    String clientUrl(NodeAddress self) {
+        return url(scheme(), self.host(), self.etcdClientPort());
+    }
+
+    private String peerListener(NodeAddress self) {
+        String host = self.host();
+        String any = host.indexOf(':') >= 0 ? "::" : "0.0.0.0";
+        return url(scheme(), isLoopback(host) ? host : any, self.etcdPeerPort());
+    }
+
+    /// In a container the loopback address is plain, so that etcdctl works there as it comes.
+    List<String> clientListeners(NodeAddress self, List<String> own) {
+        int port = self.etcdClientPort();
+        if (isLoopback(self.host())) {
+            return List.of(url(scheme(), self.host(), port));
+        }
+        if (certificates == null) {
+            return List.of(url("http", self.host().indexOf(':') >= 0 ? "::" : "0.0.0.0", port));
+        }
+        List<String> listeners = new ArrayList<>();
+        for (String address : own) {
+            listeners.add(url("https", address, port));
+        }
+        listeners.add(url(settings.trustsLoopback() ? "http" : "https", "127.0.0.1", port));
+        return listeners;
+    }
+
+    static boolean isLoopback(String host) {
+        return new HostPort(host, 0).isLoopback();
+    }
+
+    private String scheme() {
+        return certificates == null ? "http" : "https";
+    }
+
+    private static String url(String scheme, String host, int port) {
+        return scheme + "://" + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    }
+}

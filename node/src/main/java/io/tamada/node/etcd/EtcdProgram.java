@@ -1,0 +1,62 @@
+package io.tamada.node.etcd;
+
+import io.tamada.platform.supervision.SupervisedEnvironment;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The program `etcd`, and which version it is.
+///
+/// @param minor of version 3.
+public record EtcdProgram(Path path, int minor, int patch) {
+
+    static final Pattern VERSION = Pattern.compile("\\b3\\.(\\d{1,4})\\.(\\d{1,4})");
+
+    private static final int OLDEST = 4;
+    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(20);
+    private static final String SAID = "etcd Version: ";
+
+    /// @throws IOException with a sentence for people, when there is none that can be used.
+    public static EtcdProgram find(@Nullable String searchPath)
+            throws IOException, InterruptedException {
+        String directories = searchPath == null ? "" : searchPath + ":";
+        for (String directory : (directories + "/usr/bin:/usr/local/bin").split(":", -1)) {
+            Path program = Path.of(directory, "etcd");
+            if (!directory.isEmpty() && Files.isExecutable(program)) {
+                return of(program);
+            }
+        }
+        throw new IOException(
+                "the program etcd was not found in PATH; install it (Debian: apt-get install"
+                        + " etcd-server)");
+    }
+
+    private static EtcdProgram of(Path program) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(program.toString(), "--version");
+        SupervisedEnvironment.replace(builder.environment());
+        builder.redirectErrorStream(true);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!process.waitFor(ANSWERS_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
+            process.destroyForcibly();
+        }
+        Matcher version = VERSION.matcher(said.substring(Math.max(0, said.indexOf(SAID))));
+        if (!version.find() || Integer.parseInt(version.group(1)) < OLDEST) {
+            throw new IOException(
+                    program + " is no etcd 3." + OLDEST + " or later: " + said.strip());
+        }
+        return new EtcdProgram(
+                program, Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));
+    }
+
+    String version() {
+        return "3." + minor + "." + patch;
+    }
+}

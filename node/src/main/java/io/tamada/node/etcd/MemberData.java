@@ -1,0 +1,89 @@
+package io.tamada.node.etcd;
+
+import io.tamada.core.port.LocalEtcd.Disk;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/// The data directory of this node's member. It is never deleted, only moved aside.
+final class MemberData {
+
+    private static final String PROOF = "why-set-aside.txt";
+
+    /// What etcd makes before its log is a few pages large.
+    private static final long LARGEST_BEGINNING = 1 << 20;
+
+    private final Path directory;
+    private final Path data;
+
+    MemberData(Path directory, Path data) {
+        this.directory = directory;
+        this.data = data;
+    }
+
+    /// etcd takes itself for a member from its first file of log on.
+    Disk look() {
+        try {
+            if (!Files.exists(directory)) {
+                Files.createDirectories(
+                        directory,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+            }
+            if (!Files.isWritable(directory)) {
+                return Disk.UNUSABLE;
+            }
+            Path log = data.resolve("member").resolve("wal");
+            if (has(log, "*.wal")) {
+                return Disk.DATA;
+            }
+            // A database without its log is what somebody has broken, not a first start.
+            Path snapshots = data.resolve("member").resolve("snap");
+            Path database = snapshots.resolve("db");
+            return has(snapshots, "*.snap")
+                            || (Files.exists(database) && Files.size(database) > LARGEST_BEGINNING)
+                    ? Disk.UNUSABLE
+                    : Disk.EMPTY;
+        } catch (IOException failure) {
+            return Disk.UNUSABLE;
+        }
+    }
+
+    private static boolean has(Path directory, String pattern) throws IOException {
+        if (Files.notExists(directory)) {
+            return false;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, pattern)) {
+            return files.iterator().hasNext();
+        }
+    }
+
+    /// Removes what a first start has left that did not get as far as a log.
+    void clearBeginnings() throws IOException {
+        if (look() == Disk.EMPTY) {
+            DurableFiles.deleteTree(data);
+        }
+    }
+
+    /// The data are at their place or aside at every instant, whole.
+    void setAside(String proof) throws IOException {
+        Path latest = directory.resolve("set-aside");
+        Path next = directory.resolve("set-aside.next");
+        if (Files.exists(next)) {
+            // The last time has not come to its end.
+            DurableFiles.deleteTree(latest);
+            Files.move(next, latest);
+        }
+        if (Files.exists(data)) {
+            Files.move(data, next, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(directory);
+            DurableFiles.replace(next.resolve(PROOF), proof + "\n");
+            DurableFiles.deleteTree(latest);
+            Files.move(next, latest, StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+}

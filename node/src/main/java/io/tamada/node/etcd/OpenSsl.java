@@ -1,0 +1,68 @@
+package io.tamada.node.etcd;
+
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.supervision.SupervisedEnvironment;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Runs the program `openssl` in a directory. What is secret goes in by its standard input, never
+/// as an argument, which everybody on the machine could read.
+final class OpenSsl {
+
+    private static final Duration LONGEST = Duration.ofSeconds(30);
+
+    private final String program;
+    private final Path directory;
+
+    OpenSsl(String program, Path directory) {
+        this.program = program;
+        this.directory = directory;
+    }
+
+    /// @param arguments with a space between them, and in none of them.
+    /// @return what it has printed, errors and all; a few lines at most.
+    /// @throws IOException with a sentence for people, when the program is missing or has failed.
+    String run(String input, String arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>();
+        command.add(program);
+        command.addAll(List.of(arguments.split(" ")));
+        ProcessBuilder builder = new ProcessBuilder(command);
+        SupervisedEnvironment.replace(builder.environment());
+        builder.directory(directory.toFile());
+        builder.redirectErrorStream(true);
+        Process process;
+        try {
+            process = builder.start();
+        } catch (IOException missing) {
+            throw new IOException(
+                    "the program openssl is needed to issue certificates and was not found in"
+                            + " PATH; install it (Debian: apt-get install openssl)",
+                    missing);
+        }
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException closed) {
+            // It has ended before it has read all; its exit code says why.
+        }
+        if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
+            PosixKill.Sent _ = PosixKill.signal(process.pid(), PosixKill.SIGKILL);
+            throw new IOException("openssl " + command.get(1) + " has not ended by itself");
+        }
+        String said =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        if (process.exitValue() != 0) {
+            throw new IOException(
+                    "openssl "
+                            + command.get(1)
+                            + " has failed: "
+                            + said.strip().replaceAll("\\s+", " "));
+        }
+        return said;
+    }
+}

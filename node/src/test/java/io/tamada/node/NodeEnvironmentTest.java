@@ -1,0 +1,218 @@
+package io.tamada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.NewCluster;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.net.HostPort;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// From environment variables to the file that the agent reads.
+class NodeEnvironmentTest {
+
+    private static final Map<String, String> LEAST =
+            Map.of("POSTGRES_SUPERUSER_PASSWORD", "s: #1'", "POSTGRES_REPLICATION_PASSWORD", "r$2");
+
+    @TempDir Path root;
+
+    private static Map<String, String> with(String... more) {
+        Map<String, String> all = new TreeMap<>(LEAST);
+        for (int i = 0; i < more.length; i += 2) {
+            all.put(more[i], more[i + 1]);
+        }
+        return all;
+    }
+
+    private static ContainerSettings loaded(Map<String, String> environment) {
+        NodeEnvironment.Result result = NodeEnvironment.read(environment);
+        assertThat(result).isInstanceOf(NodeEnvironment.Result.Loaded.class);
+        return ((NodeEnvironment.Result.Loaded) result).settings();
+    }
+
+    private static List<String> errors(Map<String, String> environment) {
+        NodeEnvironment.Result result = NodeEnvironment.read(environment);
+        assertThat(result).isInstanceOf(NodeEnvironment.Result.Refused.class);
+        return ((NodeEnvironment.Result.Refused) result).errors();
+    }
+
+    @Test
+    void twoPasswordsAreEnough() {
+        ContainerSettings settings = loaded(LEAST);
+        assertThat(settings.node().ports())
+                .isEqualTo(new NodeSettings.Ports(5432, 8008, 2379, 2380));
+        assertThat(settings.node().secret().reveal()).hasSizeGreaterThanOrEqualTo(16);
+        assertThat(settings.logins().apiPassword().reveal()).isNotBlank();
+        assertThat(settings.toString()).doesNotContain("r$2");
+    }
+
+    @Test
+    void whoLacksOneOfThePasswordsHasAnotherSecret() {
+        assertThat(loaded(with("POSTGRES_REPLICATION_PASSWORD", "other")).node().secret())
+                .isNotEqualTo(loaded(LEAST).node().secret());
+    }
+
+    @Test
+    void everythingThatIsWrongIsSaidAtOnceAndNoSecretWithIt() {
+        assertThat(
+                        errors(
+                                Map.of(
+                                        "POSTGRES_REPLICATION_PASSWORD", "a\nb",
+                                        "CLUSTER_SECRET", "short",
+                                        "APP_NAME", "a/b",
+                                        "PATRONI_API_PORT", "5432",
+                                        "ETCD_PEER_PORT", "70000",
+                                        "LOCATION_API_URLS", "http://me:se/cr@secret@x",
+                                        "SYNCHRONOUS_MODE", "maybe",
+                                        "REMOVE_SILENT_AFTER", "3 moons")))
+                .hasSize(9)
+                .allMatch(
+                        line -> line.matches("environment variable [A-Z_]+: found .+, expected .+"))
+                .noneMatch(
+                        line ->
+                                line.contains("se/cr")
+                                        || line.contains("secret@")
+                                        || line.contains("short"));
+    }
+
+    private static Stream<Arguments> unclean() {
+        return Stream.of(
+                arguments("PGDATA", "/data\r", "'/data\\r'"),
+                arguments("PGDATA", "/data ", "'/data '"),
+                arguments("NODE_NAME", "a\r", "'a\\r'"),
+                arguments("APP_NAME", "shop\u00A0", "'shop<U+00A0>'"),
+                arguments("RESTAPI_USERNAME", "me\r", "'me\\r'"),
+                arguments("POSTGRES_SUPERUSER_PASSWORD", "s3cret\r", "a line break"),
+                arguments("ETCD_HOSTS", "http://root:s3cret@a:2379", "text that may hold"),
+                arguments("LISTEN_ADDRESS", "*,10.0.0.1", "'*'"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unclean")
+    void whatNobodySeesInAValueIsNamed(String name, String value, String found) {
+        assertThat(errors(with(name, value)))
+                .singleElement()
+                .asString()
+                .startsWith("environment variable " + name + ": found " + found)
+                .doesNotContain("s3cret");
+    }
+
+    @Test
+    void whatTheManualCallsTheDefaultMayBeWritten() throws Exception {
+        Map<String, String> written = new TreeMap<>(LEAST);
+        for (String line : Files.readAllLines(Path.of("../docs/operations/node.md"))) {
+            String[] cells = line.split("\\s*\\|\\s*", -1);
+            if (cells.length == 5 && cells[1].startsWith("`")) {
+                String[] names = cells[1].split(", ", -1);
+                String[] values = cells[3].split(", ", -1);
+                for (int i = 0; i < Math.min(names.length, values.length); i++) {
+                    if (values[i].matches("`[^`]+`|\\d+")) {
+                        written.put(names[i].replace("`", ""), values[i].replace("`", ""));
+                    }
+                }
+            }
+        }
+        assertThat(written).hasSizeGreaterThan(20).containsEntry("LISTEN_ADDRESS", "*");
+        assertThat(loaded(written)).isEqualTo(loaded(LEAST));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void theMarkThatAnEditorPutsBeforeASecretIsNoPartOfIt(String charset) throws Exception {
+        Path file = root.resolve("password");
+        Files.write(file, "\uFEFFs3cret\r\n".getBytes(Charset.forName(charset)));
+        Map<String, String> environment = with("POSTGRES_SUPERUSER_PASSWORD_FILE", file.toString());
+        environment.remove("POSTGRES_SUPERUSER_PASSWORD");
+
+        assertThat(loaded(environment).logins().superuser().reveal()).isEqualTo("s3cret");
+    }
+
+    @Test
+    void whatWouldDoNothingBesideAnEtcdOfOthersIsRefused() {
+        assertThat(errors(with("ETCD_HOSTS", "a:2379", "HAPROXY", "true", "LEAVE_ON_STOP", "true")))
+                .hasSize(2)
+                .allMatch(line -> line.contains("ETCD_HOSTS"));
+    }
+
+    @Test
+    void aValueMayStandInAFile() throws Exception {
+        Path file = Files.writeString(root.resolve("password"), "from a file\n");
+        Map<String, String> environment = with("POSTGRES_SUPERUSER_PASSWORD_FILE", file.toString());
+        assertThat(errors(environment))
+                .singleElement()
+                .asString()
+                .contains("POSTGRES_SUPERUSER_PASSWORD_FILE as well, expected one of the two");
+        environment.remove("POSTGRES_SUPERUSER_PASSWORD");
+        assertThat(loaded(environment).logins().superuser().reveal()).isEqualTo("from a file");
+        environment.put("POSTGRES_SUPERUSER_PASSWORD_FILE", root.resolve("none").toString());
+        assertThat(errors(environment)).anyMatch(line -> line.contains("none (NoSuchFile"));
+    }
+
+    @Test
+    void theFileThatIsWrittenIsOneThatTheAgentTakes() throws Exception {
+        ContainerSettings settings =
+                loaded(
+                        with(
+                                "APP_NAME",
+                                "pg",
+                                "SYNCHRONOUS_MODE",
+                                "quorum",
+                                "POSTGRES_PORT",
+                                "6432"));
+        Path file = root.resolve("patroni.yml");
+        Files.writeString(
+                file,
+                PatroniFile.render(
+                        settings,
+                        new MemberName("node-1"),
+                        "2001:db8::1",
+                        new EtcdPlace(
+                                List.of(new HostPort("10.0.0.1", 2379)),
+                                new EtcdPlace.Tls("/tls/authority.pem", "/tls/node.pem")),
+                        "postgres"));
+        SettingsResult result =
+                SettingsReader.read(
+                        file, Map.of("PATRONI_LOG_LEVEL", "DEBUG", "PATRONI_API_PORT", "1"));
+        assertThat(result).isInstanceOf(SettingsResult.Loaded.class);
+        assertThat(result.warnings()).isEmpty();
+        AgentSettings agent = ((SettingsResult.Loaded) result).settings();
+        assertThat(agent.scope()).isEqualTo("pg");
+        assertThat(agent.postgresql().connectAddress()).hasToString("[2001:db8::1]:6432");
+        assertThat(agent.postgresql().superuser().password())
+                .isEqualTo(settings.logins().superuser());
+        assertThat(agent.rest().authentication()).isNotNull();
+        assertThat(agent.bootstrap().dynamic()).containsEntry("synchronous_mode", "quorum");
+    }
+
+    @Test
+    void nodesThatMayBeFarApartBeginWithLongerTimes() {
+        assertThat(times(with("LOCATIONS", "a,b,c"))).containsExactly(5, 1, 2);
+        assertThat(times(with("ETCD_HOSTS", "a"))).containsExactly(5, 1, 2);
+        assertThat(times(LEAST)).containsExactly(20, 5, 5);
+        assertThat(times(with("CLUSTER_TTL", "10"))).containsExactly(10, 2, 4);
+        assertThat(errors(with("CLUSTER_TTL", "2")))
+                .singleElement()
+                .asString()
+                .contains("CLUSTER_TTL");
+    }
+
+    private static List<Integer> times(Map<String, String> environment) {
+        NewCluster cluster = loaded(environment).cluster();
+        return List.of(cluster.ttl(), cluster.loopWait(), cluster.retryTimeout());
+    }
+}

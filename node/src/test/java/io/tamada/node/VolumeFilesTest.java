@@ -1,0 +1,67 @@
+package io.tamada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.membership.KnownCluster;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.membership.NodeId;
+import io.tamada.core.port.NodeFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class VolumeFilesTest {
+
+    @TempDir Path volume;
+
+    @Test
+    void aNodeIsTheSameForAsLongAsItsVolumeLives() throws Exception {
+        NodeId first = new VolumeFiles(volume).identity();
+        assertThat(new VolumeFiles(volume).identity()).isEqualTo(first);
+    }
+
+    @Test
+    void aDamagedIdentityMakesNoNewNode() throws Exception {
+        Files.writeString(volume.resolve("node-id"), "");
+        assertThatThrownBy(() -> new VolumeFiles(volume).identity())
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("node-id");
+    }
+
+    @Test
+    void whatIsRememberedIsReadBack() {
+        VolumeFiles files = new VolumeFiles(volume);
+        assertThat(files.read()).isEqualTo(new NodeFiles.Memory.None());
+        NodeId id = new NodeId("0123456789abcdef0123456789abcdef");
+        KnownCluster known =
+                new KnownCluster(
+                        -5,
+                        Long.MIN_VALUE,
+                        List.of(
+                                new EtcdMember(
+                                        7,
+                                        id.value(),
+                                        List.of("https://10.0.0.1:2380"),
+                                        List.of("https://10.0.0.1:2379"),
+                                        true)),
+                        List.of(
+                                new KnownCluster.KnownNode(
+                                        id, new NodeAddress("10.0.0.1", 8008, 5432, 2379, 2380))),
+                        id);
+        assertThat(files.write(known)).isTrue();
+        assertThat(new VolumeFiles(volume).read()).isEqualTo(new NodeFiles.Memory.Known(known));
+    }
+
+    @Test
+    void aDamagedMemoryIsATraceOfAnEarlierLife() throws Exception {
+        Files.writeString(volume.resolve("known-cluster.json"), "{\"cluster\":");
+        assertThat(new VolumeFiles(volume).read()).isInstanceOf(NodeFiles.Memory.Unreadable.class);
+        Files.writeString(volume.resolve("known-cluster.json"), "{}");
+        assertThat(new VolumeFiles(volume).read()).isInstanceOf(NodeFiles.Memory.Unreadable.class);
+    }
+}

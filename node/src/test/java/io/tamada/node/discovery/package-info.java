@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.node.discovery;
+
+import org.jspecify.annotations.NullMarked;

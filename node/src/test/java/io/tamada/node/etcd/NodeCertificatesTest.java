@@ -1,0 +1,103 @@
+package io.tamada.node.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Certificates out of a secret.
+final class NodeCertificatesTest {
+
+    private static final String SECRET = "correct horse battery staple";
+
+    @TempDir private Path directory = Path.of("");
+    private Instant now = Instant.now();
+
+    private NodeCertificates certificates(String name, String secret, String cluster) {
+        return new NodeCertificates(
+                directory.resolve(name), new ClusterSecret(secret, cluster), () -> now);
+    }
+
+    @Test
+    void everyNodeMakesTheSameAuthorityOfTheSecretAndNobodyElseDoes()
+            throws IOException, InterruptedException {
+        NodeCertificates one = certificates("one", SECRET, "demo");
+        NodeCertificates two = certificates("two", SECRET, "demo");
+        NodeCertificates otherSecret = certificates("three", SECRET + "!", "demo");
+        NodeCertificates otherCluster = certificates("four", SECRET, "demo2");
+        for (NodeCertificates node : List.of(one, two, otherSecret, otherCluster)) {
+            assertThat(node.renew(List.of("10.0.0.1"))).isTrue();
+        }
+        assertThat(one.authority()).hasSameTextualContentAs(two.authority());
+        assertThat(Files.readString(otherSecret.authority()))
+                .isNotEqualTo(Files.readString(one.authority()));
+        assertThat(Files.readString(otherCluster.authority()))
+                .isNotEqualTo(Files.readString(one.authority()));
+        assertThat(Files.readString(one.identity()))
+                .isNotEqualTo(Files.readString(two.identity()))
+                .contains("BEGIN CERTIFICATE", "BEGIN PRIVATE KEY");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(one.identity())))
+                .isEqualTo("rw-------");
+        try (var left = Files.list(directory.resolve("one"))) {
+            assertThat(left).hasSize(2);
+        }
+    }
+
+    @Test
+    void aCertificateIsMadeAnewLongBeforeItEndsAndWhenTheNodeHasAnotherAddress()
+            throws IOException, InterruptedException {
+        NodeCertificates node = certificates("node", SECRET, "demo");
+        assertThat(node.renew(List.of("10.0.0.1", "fd00::1"))).isTrue();
+        String authority = Files.readString(node.authority());
+        assertThat(node.renew(List.of("10.0.0.1", "fd00:0:0::1"))).isFalse();
+        assertThat(certificates("node", SECRET, "demo").renew(List.of("10.0.0.1")))
+                .as("after a restart")
+                .isFalse();
+        now = now.plus(NodeCertificates.LIFETIME).minus(NodeCertificates.RENEWED_BEFORE);
+        assertThat(node.renew(List.of("10.0.0.1"))).isTrue();
+        assertThat(node.renew(List.of("10.0.0.1"))).isFalse();
+        assertThat(node.renew(List.of("node-a.example"))).isTrue();
+        assertThat(Files.readString(node.authority())).isEqualTo(authority);
+        now = now.plus(Duration.ofDays(400));
+        assertThat(node.renew(List.of("node-a.example"))).isTrue();
+        now = now.minus(Duration.ofDays(2));
+        assertThat(node.renew(List.of("node-a.example")))
+                .as("after the clock was ahead, and others refuse what has not begun")
+                .isTrue();
+    }
+
+    @Test
+    void anotherSecretMakesEverythingAnew() throws IOException, InterruptedException {
+        assertThat(certificates("node", SECRET, "demo").renew(List.of())).isTrue();
+        assertThat(certificates("node", SECRET + "!", "demo").renew(List.of())).isTrue();
+        assertThat(certificates("node", SECRET + "!", "demo").renew(List.of())).isFalse();
+    }
+
+    @Test
+    void aShortSecretIsRefusedAndNoneIsPrinted() {
+        assertThatThrownBy(() -> new ClusterSecret("fifteen letters", "demo"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("at least 16")
+                .hasMessageNotContaining("fifteen");
+        assertThat(new ClusterSecret(SECRET, "demo").toString()).doesNotContain("horse");
+    }
+
+    @Test
+    void aMissingOpensslIsNamedWithItsRemedy() {
+        NodeCertificates node =
+                new NodeCertificates(
+                        directory, new ClusterSecret(SECRET, "demo"), () -> now, "openssl-missing");
+        assertThatThrownBy(() -> node.renew(List.of()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("program openssl")
+                .hasMessageContaining("install");
+    }
+}

@@ -1,0 +1,232 @@
+package io.tamada.node.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.port.EtcdCluster.Members;
+import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.Status;
+import io.tamada.core.port.LocalEtcd.Disk;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.platform.os.PosixKill;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Members of etcd as nodes run them, in processes of their own.
+final class SupervisedEtcdTest {
+
+    private static final String SECRET = "correct horse battery staple";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int TRIES = 180;
+
+    @TempDir private Path home = Path.of("");
+
+    @Test
+    void oneFoundsOthersJoinAndLeadershipGoesBeforeTheLeaderStops()
+            throws IOException, InterruptedException {
+        try (TestMember one = new TestMember(home, "1", SECRET);
+                TestMember two = new TestMember(home, "2", SECRET)) {
+            assertThat(one.etcd.observe().disk()).isEqualTo(Disk.EMPTY);
+            one.etcd.found(one.address);
+            Members founded =
+                    until(
+                            () -> one.connection.cluster().members(TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            assertThat(founded.members())
+                    .singleElement()
+                    .satisfies(
+                            member -> {
+                                assertThat(member.name()).isEqualTo(one.id.value());
+                                assertThat(member.clientUrls()).containsExactly(one.clientUrl());
+                            });
+            two.asks(one);
+            Members added =
+                    until(
+                            () -> two.connection.cluster().addLearner(two.peerUrl(), TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            two.etcd.join(two.address, added.members());
+            EtcdMember second =
+                    added.members().stream()
+                            .filter(member -> member.peerUrls().contains(two.peerUrl()))
+                            .findFirst()
+                            .orElseThrow();
+            until(
+                    () -> two.connection.cluster().promote(second.id(), TIMEOUT),
+                    reply -> reply instanceof Reply.Done);
+            assertThat(status(one).leaderId()).isNotEqualTo(second.id());
+
+            one.asks(one, two);
+            two.asks(two);
+            assertThat(one.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
+            // Alone it could not have been elected.
+            assertThat(Files.readString(two.directory.resolve("etcd/etcd.log")))
+                    .contains(Long.toHexString(second.id()) + " became leader");
+            one.etcd.goOn(one.address);
+            assertThat(cluster(two)).isEqualTo(founded.clusterId());
+        }
+    }
+
+    @Test
+    void aLearnerContinuesAloneWithAllKeysAfterTheOnlyVoterIsLost()
+            throws IOException, InterruptedException {
+        try (TestMember voter = new TestMember(home, "1", SECRET);
+                TestMember learner = new TestMember(home, "2", SECRET)) {
+            voter.etcd.found(voter.address);
+            long cluster = cluster(voter);
+            Bytes key = Bytes.utf8("key");
+            Txn put = new Txn(List.of(), List.of(new Txn.Op.Put(key, key, 0)), List.of());
+            assertThat(voter.connection.kv().txn(put, TIMEOUT))
+                    .isInstanceOf(KvReply.Answered.class);
+            Members added =
+                    until(
+                            () -> voter.connection.cluster().addLearner(learner.peerUrl(), TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            learner.etcd.join(learner.address, added.members());
+            assertThat(status(learner).learner()).isTrue();
+            assertThat(voter.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
+
+            assertThat(learner.etcd.standAlone(/* learner= */ true)).isTrue();
+            assertThat(cluster(learner)).isEqualTo(cluster);
+            // The promotion must also survive a restart.
+            PosixKill.Sent _ = PosixKill.signal(learner.pid(), PosixKill.SIGKILL);
+
+            Members recovered =
+                    until(
+                            () -> learner.connection.cluster().members(TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            assertThat(recovered.members())
+                    .extracting(EtcdMember::name, EtcdMember::learner)
+                    .containsExactly(tuple(learner.id.value(), false));
+            assertThat(learner.connection.kv().range(new KeyRange.Key(key), TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            KvReply.Answered.class,
+                            read -> assertThat(((RangeAnswer) read.value()).kvs()).hasSize(1));
+        }
+    }
+
+    @Test
+    void aLogInAnUnknownFormatIsNotChanged() throws IOException {
+        Path log =
+                Files.createDirectories(home.resolve("member/wal"))
+                        .resolve("0000000000000000-0000000000000000.wal");
+        byte[] content = {8, 0, 0, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
+        Files.write(log, content);
+
+        assertThatThrownBy(() -> LearnerPromotion.promote(home))
+                .hasMessageContaining("invalid record at offset 0");
+        assertThat(log).hasBinaryContent(content);
+    }
+
+    @Test
+    void aNodeWithAnotherSecretGetsNeitherInNorAnAnswer() throws IOException, InterruptedException {
+        try (TestMember one = new TestMember(home, "1", SECRET);
+                TestMember stranger = new TestMember(home, "2", "another secret altogether")) {
+            one.etcd.found(one.address);
+            until(
+                    () -> one.connection.cluster().members(TIMEOUT),
+                    reply -> reply instanceof Reply.Done);
+            stranger.asks(one);
+            assertThat(stranger.connection.cluster().members(TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            Reply.Unknown.class,
+                            refused ->
+                                    assertThat(refused.reason())
+                                            .containsIgnoringCase("certificat"));
+
+            // Somebody has let its address in: its peers still do not speak to it.
+            Members added =
+                    until(
+                            () -> one.connection.cluster().addLearner(stranger.peerUrl(), TIMEOUT),
+                            reply -> reply instanceof Reply.Done);
+            stranger.etcd.join(stranger.address, added.members());
+            until(
+                    () -> new Reply.Done<>(stranger.etcd.observe()),
+                    reply ->
+                            reply instanceof Reply.Done<?>(var seen)
+                                    && String.valueOf(seen).contains("cluster"));
+            assertThat(one.connection.cluster().members(TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            Reply.Done.class,
+                            reply ->
+                                    assertThat(((Members) reply.value()).members())
+                                            .filteredOn(EtcdMember::learner)
+                                            .singleElement()
+                                            .satisfies(m -> assertThat(m.name()).isEmpty()));
+        }
+    }
+
+    @Test
+    void itOutlivesTheAgentComesBackWhenItDiesAndIsWipedOnlyByMovingItAside()
+            throws IOException, InterruptedException {
+        try (TestMember node = new TestMember(home, "1", SECRET)) {
+            node.etcd.found(node.address);
+            long cluster = cluster(node);
+            long pid = node.pid();
+            node.agentDiesAndComesBack();
+            assertThat(node.etcd.observe().running()).isTrue();
+            node.etcd.goOn(node.address);
+            assertThat(cluster(node)).isEqualTo(cluster);
+            assertThat(node.pid()).as("the same process").isEqualTo(pid);
+
+            PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+            assertThat(cluster(node)).isEqualTo(cluster);
+            assertThat(node.pid()).isNotEqualTo(pid);
+
+            assertThat(node.etcd.setAside("too early")).isFalse();
+            assertThat(node.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
+            assertThat(node.etcd.observe().disk()).isEqualTo(Disk.DATA);
+            node.etcd.found(node.address);
+            assertThat(node.etcd.observe().complaint()).contains("data of a member already");
+            assertThat(node.etcd.setAside("removed by 2222")).isTrue();
+            assertThat(node.etcd.observe().disk()).isEqualTo(Disk.EMPTY);
+            Path aside = node.directory.resolve("etcd/set-aside");
+            assertThat(aside.resolve("member/wal")).isNotEmptyDirectory();
+            assertThat(aside.resolve("why-set-aside.txt")).hasContent("removed by 2222");
+
+            node.etcd.found(node.address);
+            assertThat(cluster(node)).as("a new cluster has a new id").isNotEqualTo(cluster);
+        }
+    }
+
+    private static long cluster(TestMember node) {
+        return until(
+                        () -> node.connection.cluster().members(TIMEOUT),
+                        reply -> reply instanceof Reply.Done)
+                .clusterId();
+    }
+
+    private static Status status(TestMember node) {
+        return until(
+                () -> node.connection.cluster().status(node.clientUrl(), TIMEOUT),
+                reply -> reply instanceof Reply.Done);
+    }
+
+    private static <T> T until(Supplier<Reply<T>> call, Predicate<Reply<T>> isWanted) {
+        Reply<T> reply = call.get();
+        try {
+            for (int i = 0; i < TRIES && !isWanted.test(reply); i++) {
+                Thread.sleep(500);
+                reply = call.get();
+            }
+        } catch (InterruptedException interrupted) {
+            throw new IllegalStateException(interrupted);
+        }
+        if (isWanted.test(reply) && reply instanceof Reply.Done<T>(T value)) {
+            return value;
+        }
+        throw new AssertionError("in the end: " + reply);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.node.etcd;
+
+import org.jspecify.annotations.NullMarked;

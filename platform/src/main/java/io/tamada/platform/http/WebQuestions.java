@@ -1,0 +1,85 @@
+package io.tamada.platform.http;
+
+import io.tamada.core.member.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Asks web servers, each once and all at the same time, and leaves their answers as they are.
+public final class WebQuestions {
+
+    public sealed interface Outcome {
+
+        record Said(int status, String body) implements Outcome {}
+
+        /// @param reason in words for people.
+        record Nothing(String reason) implements Outcome {}
+    }
+
+    private static final PeerRequest.Question GET =
+            new PeerRequest.Question("GET", null, null, null);
+
+    private static final PeerRound.Reading<Outcome> READING =
+            new PeerRound.Reading<>() {
+                @Override
+                public Outcome answered(String name, PeerRequest.Answer answer) {
+                    return new Outcome.Said(answer.status(), answer.body());
+                }
+
+                @Override
+                public Outcome missing(String name, String reason) {
+                    return new Outcome.Nothing(reason);
+                }
+            };
+
+    private final PeerRound round;
+
+    /// For servers that are no members of ours.
+    public WebQuestions() {
+        this.round = new PeerRound(null);
+    }
+
+    /// For members.
+    public WebQuestions(PeerTls tls) {
+        this.round = new PeerRound(tls);
+    }
+
+    /// Passes an operator's command on to a member, with the operator's own credentials.
+    public Outcome post(
+            String apiUrl,
+            String path,
+            @Nullable String authorization,
+            String operator,
+            Duration timeout) {
+        return round.ask(
+                        List.of(new PeerRound.Target("member", apiUrl)),
+                        new PeerRequest.Question("POST", path, authorization, "{}", operator),
+                        timeout,
+                        READING)
+                .getFirst();
+    }
+
+    /// Sends one command to all these members; one outcome for each, in their order.
+    public List<Outcome> post(
+            List<Member> members,
+            String path,
+            @Nullable String authorization,
+            String body,
+            Duration timeout) {
+        return round.ask(
+                members.stream()
+                        .map(member -> new PeerRound.Target(member.name().value(), member.apiUrl()))
+                        .toList(),
+                new PeerRequest.Question("POST", path, authorization, body),
+                timeout,
+                READING);
+    }
+
+    /// @param urls with path and query; one outcome for each, in their order.
+    public List<Outcome> get(List<String> urls, Duration timeout) {
+        List<PeerRound.Target> targets = new ArrayList<>(urls.size());
+        urls.forEach(url -> targets.add(new PeerRound.Target("web", url)));
+        return round.ask(targets, GET, timeout, READING);
+    }
+}

@@ -1,0 +1,68 @@
+package io.tamada.platform.process;
+
+import io.tamada.platform.os.UnixUser;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a program of the system to its end, for commands that an operator types.
+public final class ShortCommand {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private ShortCommand() {}
+
+    /// @param input for its standard input, where no list of processes shows it.
+    /// @return what it has printed.
+    /// @throws IOException when it fails, with what it has said.
+    public static String run(List<String> line, String input) throws IOException {
+        Path output = Files.createTempFile("tamada-", ".out");
+        try {
+            Process process =
+                    new ProcessBuilder(line)
+                            .directory(new File("/"))
+                            .redirectErrorStream(true)
+                            .redirectOutput(output.toFile())
+                            .start();
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException endedEarly) {
+                // Its exit code and its own words follow.
+            }
+            if (!process.waitFor(PATIENCE) || process.exitValue() != 0) {
+                process.destroyForcibly();
+                throw new IOException(String.join(" ", line) + ": " + Tool.lastLines(output));
+            }
+            return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } finally {
+            Files.delete(output);
+        }
+    }
+
+    /// The line that runs a program as another user; null for the caller.
+    public static List<String> as(@Nullable UnixUser user, String... line) {
+        List<String> whole = new ArrayList<>();
+        if (user != null) {
+            whole.addAll(
+                    List.of(
+                            "setpriv",
+                            "--reuid=" + user.uid(),
+                            "--regid=" + user.gid(),
+                            "--init-groups",
+                            "env",
+                            "HOME=" + user.home()));
+        }
+        whole.addAll(List.of(line));
+        return whole;
+    }
+}

@@ -1,0 +1,141 @@
+package io.tamada.platform.supervision;
+
+import io.tamada.platform.os.PosixKill;
+import io.tamada.platform.os.PosixPidfd;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// One running companion program: started by this agent, or by one before it and found by its
+/// command line.
+public final class SupervisedProcess implements AutoCloseable {
+
+    private static final Path PROC = Path.of("/proc");
+    private static final Duration POLL_ROUND = Duration.ofMillis(50);
+
+    private final ProcessHandle handle;
+    private final List<String> commandLine;
+
+    /// Null where the kernel has none; then the process table is asked.
+    private final @Nullable PosixPidfd descriptor;
+
+    private SupervisedProcess(ProcessHandle handle, List<String> commandLine) {
+        this.handle = handle;
+        this.commandLine = List.copyOf(commandLine);
+        this.descriptor = PosixPidfd.open(handle.pid());
+    }
+
+    /// Starts one, in a session of its own, so that it outlives the agent and no terminal's signal
+    /// reaches it.
+    ///
+    /// @param output a file to which it appends; the process runs in that file's directory.
+    static SupervisedProcess start(List<String> commandLine, Path output) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add("setsid");
+        command.addAll(commandLine);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        SupervisedEnvironment.replace(builder.environment());
+        builder.directory(Objects.requireNonNull(output.toAbsolutePath().getParent()).toFile());
+        builder.redirectInput(new File("/dev/null"));
+        builder.redirectErrorStream(true);
+        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        return new SupervisedProcess(builder.start().toHandle(), commandLine);
+    }
+
+    /// The process of this program; null when none runs.
+    public static @Nullable SupervisedProcess find(SupervisedProgram program) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
+            for (Path entry : entries) {
+                long pid = Long.parseLong(entry.getFileName().toString());
+                ProcessHandle handle = ProcessHandle.of(pid).orElse(null);
+                if (handle == null || !isOf(program, commandLine(pid))) {
+                    continue;
+                }
+                SupervisedProcess found = new SupervisedProcess(handle, commandLine(pid));
+                // Once more: the number may have passed to another in between.
+                if (found.isAlive() && isOf(program, found.commandLine)) {
+                    return found;
+                }
+                found.close();
+            }
+            return null;
+        } catch (DirectoryIteratorException failure) {
+            throw failure.getCause();
+        }
+    }
+
+    /// Other programs can be given the same argument: an editor, or one that looks into the data.
+    private static boolean isOf(SupervisedProgram program, List<String> commandLine) {
+        String first = commandLine.isEmpty() ? "" : commandLine.getFirst();
+        return (first.endsWith(program.executable()) || first.endsWith("setsid"))
+                && commandLine.contains(program.ownArgument());
+    }
+
+    /// Empty for a process that is gone, or has exited.
+    private static List<String> commandLine(long pid) {
+        try {
+            byte[] line = Files.readAllBytes(PROC.resolve(Long.toString(pid)).resolve("cmdline"));
+            return List.of(new String(line, StandardCharsets.UTF_8).split("\0", -1));
+        } catch (IOException gone) {
+            return List.of();
+        }
+    }
+
+    public long pid() {
+        return handle.pid();
+    }
+
+    /// The value of `--name=value`; null when it was not given.
+    public @Nullable String argument(String name) {
+        String prefix = "--" + name + "=";
+        for (String argument : commandLine) {
+            if (argument.startsWith(prefix)) {
+                return argument.substring(prefix.length());
+            }
+        }
+        return null;
+    }
+
+    boolean isAlive() {
+        return descriptor == null ? handle.isAlive() : !descriptor.awaitExit(Duration.ZERO);
+    }
+
+    /// @return whether it has exited.
+    boolean awaitExit(Duration timeout) throws InterruptedException {
+        if (descriptor != null) {
+            return descriptor.awaitExit(timeout);
+        }
+        long end = System.nanoTime() + timeout.toNanos();
+        while (handle.isAlive() && end - System.nanoTime() > 0) {
+            Thread.sleep(POLL_ROUND);
+        }
+        return !handle.isAlive();
+    }
+
+    /// Asks the program to read its configuration again, by SIGHUP.
+    public void reload() {
+        signal(PosixKill.SIGHUP);
+    }
+
+    void signal(int signal) {
+        if (isAlive()) {
+            PosixKill.Sent _ = PosixKill.signal(handle.pid(), signal);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (descriptor != null) {
+            descriptor.close();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.platform.log;
+
+import org.jspecify.annotations.NullMarked;

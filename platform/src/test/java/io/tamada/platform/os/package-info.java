@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.platform.os;
+
+import org.jspecify.annotations.NullMarked;

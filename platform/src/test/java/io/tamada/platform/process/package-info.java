@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.platform.process;
+
+import org.jspecify.annotations.NullMarked;

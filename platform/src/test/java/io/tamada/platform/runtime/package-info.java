@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.platform.runtime;
+
+import org.jspecify.annotations.NullMarked;

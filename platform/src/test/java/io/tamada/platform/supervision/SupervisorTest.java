@@ -1,0 +1,190 @@
+package io.tamada.platform.supervision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.platform.os.PosixKill;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A shell script in the place of etcd and HAProxy.
+final class SupervisorTest {
+
+    private static final Duration WITHIN = Duration.ofSeconds(20);
+    private static final Duration ROUND = Duration.ofMillis(50);
+
+    /// It says what it reads, reads again on SIGHUP, and cannot run with an empty configuration.
+    private static final String SCRIPT =
+            """
+            settings=$(cat "$0.conf")
+            [ -n "$settings" ] || { echo "no settings"; echo; exit 1; }
+            trap 'echo "reloaded $(cat "$0.conf")"' HUP
+            trap 'echo stopped; exit 0' TERM
+            echo "started $settings"
+            while :; do sleep 0.05 & wait; done
+            """;
+
+    @TempDir private Path directory = Path.of("");
+    private Script script = new Script(Path.of(""));
+    private Supervisor companion = new Supervisor(script, Path.of("output"), ROUND);
+
+    /// A program as small as one can be: one file of configuration, which it reads again.
+    private static final class Script implements SupervisedProgram {
+
+        private final Path file;
+        volatile @Nullable String settings = "one";
+        volatile @Nullable String whyRestart;
+
+        Script(Path file) {
+            this.file = file;
+        }
+
+        @Override
+        public String name() {
+            return "script";
+        }
+
+        @Override
+        public String executable() {
+            return "sh";
+        }
+
+        @Override
+        public String ownArgument() {
+            return file.toString();
+        }
+
+        private boolean write() throws IOException {
+            String wanted = settings;
+            if (wanted == null) {
+                throw new IOException("the settings are unknown");
+            }
+            Path written = Path.of(file + ".conf");
+            boolean isNew = !Files.exists(written) || !Files.readString(written).equals(wanted);
+            Files.writeString(written, wanted);
+            return isNew;
+        }
+
+        @Override
+        public List<String> prepare() throws IOException {
+            boolean _ = write();
+            return List.of("/bin/sh", file.toString());
+        }
+
+        @Override
+        public @Nullable String look(@Nullable SupervisedProcess running) throws IOException {
+            String why = whyRestart;
+            whyRestart = null;
+            if (running != null && write()) {
+                running.reload();
+            }
+            return why;
+        }
+    }
+
+    @BeforeEach
+    void begin() throws IOException {
+        script = new Script(Files.writeString(directory.resolve("script.sh"), SCRIPT));
+        companion = new Supervisor(script, output(), ROUND);
+        companion.start();
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        assertThat(companion.stopWithin(WITHIN)).isTrue();
+        companion.close();
+    }
+
+    private Path output() {
+        return directory.resolve("output");
+    }
+
+    private List<String> printed() {
+        try {
+            return Files.exists(output()) ? Files.readAllLines(output()) : List.of();
+        } catch (IOException unreadable) {
+            throw new IllegalStateException(unreadable);
+        }
+    }
+
+    private long pid() throws IOException {
+        try (SupervisedProcess process = SupervisedProcess.find(script)) {
+            return process == null ? 0 : process.pid();
+        }
+    }
+
+    private static void await(String what, BooleanSupplier isSo) throws InterruptedException {
+        long end = System.nanoTime() + WITHIN.toNanos();
+        while (!isSo.getAsBoolean()) {
+            assertThat(System.nanoTime() - end).as("waited in vain: " + what).isNegative();
+            Thread.sleep(10);
+        }
+    }
+
+    @Test
+    void itRunsWhenItIsWantedReadsNewSettingsAndStops() throws Exception {
+        assertThat(companion.isRunning()).isFalse();
+        companion.keepRunning();
+        await("a start", () -> printed().contains("started one"));
+        script.settings = "two";
+        await("a reload", () -> printed().contains("reloaded two"));
+        script.whyRestart = "its port has changed";
+        await("a new start", () -> printed().contains("started two"));
+        assertThat(companion.stopWithin(WITHIN)).isTrue();
+        assertThat(printed())
+                .containsExactly(
+                        "started one", "reloaded two", "stopped", "started two", "stopped");
+        assertThat(pid()).isZero();
+    }
+
+    @Test
+    void itOutlivesTheAgentAndTheNextOneGoesOnWithIt() throws Exception {
+        companion.keepRunning();
+        await("a start", () -> printed().contains("started one"));
+        long pid = pid();
+        companion.close();
+
+        companion = new Supervisor(script, output(), ROUND);
+        companion.start();
+        assertThat(companion.isRunning()).isTrue();
+        companion.keepRunning();
+        script.settings = "two";
+        await("a reload", () -> printed().contains("reloaded two"));
+        assertThat(pid()).as("the same process").isEqualTo(pid);
+
+        PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+        await("a new start", () -> printed().contains("started two"));
+        assertThat(pid()).isNotIn(0L, pid);
+    }
+
+    @Test
+    void whatKeepsItFromRunningIsSaidAndTriedAgain() throws Exception {
+        script.settings = null;
+        companion.keepRunning();
+        await("why", () -> "the settings are unknown".equals(companion.complaint()));
+        script.settings = "";
+        companion.hurry();
+        await("its last words", () -> "no settings".equals(companion.complaint()));
+        await("a second try", () -> printed().stream().filter("no settings"::equals).count() > 1);
+        script.settings = "three";
+        await("a start", () -> printed().contains("started three"));
+        await("no complaint", () -> companion.complaint() == null);
+    }
+
+    @Test
+    void itsOutputDoesNotGrowForEver() throws Exception {
+        companion.keepRunning();
+        await("a start", () -> printed().contains("started one"));
+        Files.write(output(), new byte[(16 << 20) + 1]);
+        await("an empty file", () -> output().toFile().length() == 0);
+        assertThat(directory.resolve("output.1")).hasSize(16 << 20);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.platform.supervision;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The few system calls that Java does not offer, by the foreign function interface.
-@NullMarked
-package io.tamada.postgres.os;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.postgres.os;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.postgres.program;
-
-import org.jspecify.annotations.NullMarked;
