@@ -5,7 +5,7 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.DeadLeader;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.features.observability.journal.LeaderTerms;
+import io.tamada.features.observability.events.LeaderTerms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

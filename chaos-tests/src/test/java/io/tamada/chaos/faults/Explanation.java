@@ -1,6 +1,6 @@
 package io.tamada.chaos.faults;
 
-import io.tamada.features.observability.incident.Cause;
+import io.tamada.features.observability.journal.Cause;
 import io.tamada.features.observability.journal.Event;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SoleAgent;
-import io.tamada.cli.view.ClusterEvents;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.StoreOptions;
@@ -14,6 +13,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.features.observability.command.ClusterEvents;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;

@@ -1,7 +1,7 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.view.AbsentMembers;
+import io.tamada.command.AbsentMembers;
 import io.tamada.command.PatroniMember;
 import io.tamada.config.UnknownKeys;
 import io.tamada.config.mapping.SettingsAsWritten;

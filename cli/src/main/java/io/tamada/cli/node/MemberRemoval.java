@@ -1,10 +1,9 @@
 package io.tamada.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.view.ClusterEvents;
 import io.tamada.cli.view.EtcdMembershipReader;
-import io.tamada.cli.view.LeaderHistory;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
 import io.tamada.command.StoreOptions;
 import io.tamada.command.StoreOptions.Failure;
@@ -24,6 +23,7 @@ import io.tamada.core.port.EtcdCluster.Reply;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.observability.command.ClusterEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,15 @@
 package io.tamada.cli.view;
 
+import io.tamada.command.AbsentMembers;
 import io.tamada.command.FormatOption;
+import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
 import io.tamada.command.Watch;
 import io.tamada.config.StoreSettings;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.slot.SlotName;
+import io.tamada.features.observability.command.ClusterEvents;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;

@@ -2,6 +2,7 @@ package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.cli.query.DsnCommand;
+import io.tamada.command.AbsentMembers;
 import io.tamada.command.Format;
 import io.tamada.command.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MembersAlone;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
 import io.tamada.command.TextTable;

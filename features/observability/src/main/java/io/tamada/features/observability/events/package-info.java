@@ -1,5 +1,6 @@
-/// What happens to the cluster as a whole: found by comparing it with what was last told, kept in
-/// etcd, and sent to webhooks. Nothing is decided by it.
+/// This package publishes the history of the whole cluster in etcd: the terms of the leaders, the
+/// changes of the configuration and the cluster events. It also delivers the events to webhooks. No
+/// decision depends on this history.
 @NullMarked
 package io.tamada.features.observability.events;
 

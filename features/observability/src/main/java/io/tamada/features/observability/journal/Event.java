@@ -81,7 +81,7 @@ public record Event(Instant at, Kind kind, Map<String, Object> fields) {
         return STAMP.format(at);
     }
 
-    static String clean(String text) {
+    public static String clean(String text) {
         String bounded = text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) : text;
         String hidden = SECRET.matcher(bounded).replaceAll("$1***");
         return SECRET_IN_URL.matcher(hidden).replaceAll("$1***@");

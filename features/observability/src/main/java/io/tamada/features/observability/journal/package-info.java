@@ -1,5 +1,6 @@
-/// What this node has decided and seen, for `tamada events` and `tamada why`. It is kept on the
-/// node's own disk; the terms of the leaders are in etcd, too, where any member finds them.
+/// This package keeps the journal of one node: what its agent has decided, done and noticed. The
+/// journal is stored on the local disk, and `tamada events` and `tamada why` read it. No decision
+/// depends on the journal.
 @NullMarked
 package io.tamada.features.observability.journal;
 

@@ -1,4 +1,5 @@
-/// What people and Prometheus are shown: meters, and the overview of the dashboard.
+/// This package provides the current state of the cluster to the dashboard, to `tamada watch` and
+/// to Prometheus.
 @NullMarked
 package io.tamada.features.observability.monitoring;
 

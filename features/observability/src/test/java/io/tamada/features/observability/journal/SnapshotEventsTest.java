@@ -6,6 +6,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.Operation;
+import io.tamada.features.observability.Snapshots;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,196 @@
+package io.tamada.features.observability.command;
+
+import io.tamada.command.ExitCodes;
+import io.tamada.command.Format;
+import io.tamada.command.FormatOption;
+import io.tamada.command.LeaderHistory;
+import io.tamada.command.MemberApi;
+import io.tamada.command.MembersAlone;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.StoreSettings;
+import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.member.Member;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventLog;
+import io.tamada.features.observability.journal.Journal;
+import io.tamada.features.observability.journal.JournalFile;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.postgres.settings.PostgresSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// What the members have decided, done and seen.
+@Command(
+        name = "events",
+        description = "Show what the members have decided, done and seen, by time.",
+        footer = {"", "Example: tamada -c CONFIG.yml events node1 -n 20"})
+public final class EventsCommand extends StoreCommand {
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "MEMBER",
+            description = "Whose events; default: all members'.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = {"-n", "--lines"},
+            paramLabel = "N",
+            defaultValue = "50",
+            description = "How many, the newest ones (default: ${DEFAULT-VALUE}).")
+    private int lines = 50;
+
+    @Option(
+            names = {"--file"},
+            description = "From the disk of this node, whether or not its agent runs.")
+    private boolean fromFile;
+
+    @Option(
+            names = "--cluster",
+            description =
+                    "What has happened to the cluster as a whole, as webhooks get it: an event a line, with -f json an object.")
+    private boolean ofCluster;
+
+    @Option(names = "--follow", description = "As --cluster, and go on as events come.")
+    private boolean follows;
+
+    @Mixin private FormatOption output = new FormatOption();
+
+    @Override
+    public void run(StoreOptions store) throws StoreOptions.Failure {
+        if (lines < 1) {
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--lines: found " + lines + ", expected a number from 1");
+        }
+        if (ofCluster || follows) {
+            showCluster(store.settings());
+            return;
+        }
+        EventRows rows = new EventRows();
+        if (fromFile) {
+            readFile(store, rows);
+        } else {
+            try {
+                ask(store, rows);
+            } catch (StoreOptions.Failure failure) {
+                askAlone(store, rows, failure);
+            }
+        }
+        print(rows.write(output.format(), lines));
+    }
+
+    private void showCluster(StoreSettings settings) throws StoreOptions.Failure {
+        if (fromFile || !(output.format().isForPeople() || output.format() == Format.JSON)) {
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--cluster, --follow: found --file or another format, expected lines or -f json");
+        }
+        EventLog log = ClusterEvents.read(settings);
+        List<ClusterEvent> wanted = log.events().stream().filter(this::isWanted).toList();
+        wanted.stream().skip(Math.max(0, wanted.size() - lines)).forEach(this::show);
+        if (follows) {
+            ClusterEvents.follow(settings, log, this::show, this::warn);
+        }
+    }
+
+    private boolean isWanted(ClusterEvent event) {
+        return names.isEmpty() || names.contains(event.member());
+    }
+
+    private void show(ClusterEvent event) {
+        if (isWanted(event)) {
+            print(
+                    (output.format() == Format.JSON ? event.json() : ClusterEvents.line(event))
+                            + "\n");
+        }
+    }
+
+    private void readFile(StoreOptions store, EventRows rows) throws StoreOptions.Failure {
+        AgentSettings agent = store.agent();
+        if (agent == null) {
+            throw new StoreOptions.Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--file: expected the configuration file of this node's agent (-c)");
+        }
+        Path directory = PostgresSettings.beside(agent.postgresql().dataDirectory());
+        try {
+            rows.addLines(agent.name().value(), JournalFile.latest(directory, lines));
+        } catch (IOException unreadable) {
+            throw new StoreOptions.Failure(
+                    1,
+                    "cannot read the journal in "
+                            + directory
+                            + ": "
+                            + FileFailure.text(unreadable));
+        }
+    }
+
+    private void ask(StoreOptions store, EventRows rows) throws StoreOptions.Failure {
+        StoreSettings settings = store.settings();
+        StoreOptions.Cluster cluster =
+                StoreOptions.read(settings, StoreOptions.scope(null, settings));
+        MemberApi api = new MemberApi(settings);
+        List<LeaderTerm> terms = LeaderHistory.read(settings, cluster.scope());
+        SortedSet<String> wanted = new TreeSet<>(names);
+        if (names.isEmpty()) {
+            cluster.view().members().forEach(member -> wanted.add(member.name().value()));
+            terms.forEach(term -> wanted.add(term.leader().value()));
+        }
+        for (String name : wanted) {
+            Member member = cluster.view().member(name);
+            String trouble =
+                    member == null
+                            ? "is not a running member of " + cluster.scope()
+                            : ask(api, member, rows);
+            if (trouble != null) {
+                warn(
+                        name
+                                + " "
+                                + trouble
+                                + (rows.addTerms(name, terms)
+                                        ? "; only the times when it was the leader are shown, which etcd has recorded"
+                                        : "; etcd has no record of it as the leader either"));
+            }
+        }
+    }
+
+    private void askAlone(StoreOptions store, EventRows rows, StoreOptions.Failure failure)
+            throws StoreOptions.Failure {
+        List<Member> members = MembersAlone.after(failure, store);
+        warn(failure.getMessage() + "; these are from the members that answer");
+        MemberApi api = new MemberApi(store.settings());
+        for (Member member : members) {
+            String name = member.name().value();
+            String trouble =
+                    names.isEmpty() || names.contains(name) ? ask(api, member, rows) : null;
+            if (trouble != null) {
+                warn(name + " " + trouble + "; on its node: tamada events --file");
+            }
+        }
+    }
+
+    /// Null when it has told its events.
+    private @Nullable String ask(MemberApi api, Member member, EventRows rows) {
+        MemberApi.Answer answer =
+                api.get(member, "/events?limit=" + Math.min(lines, Journal.SHOWN));
+        if (answer.status() == 404) {
+            return "keeps no events: its agent is no Tamada, or an older one";
+        }
+        if (answer.isGood() && rows.add(member.name().value(), answer.text())) {
+            return null;
+        }
+        return "does not answer: "
+                + (answer.status() == 0 ? answer.text() : "status " + answer.status());
+    }
+}

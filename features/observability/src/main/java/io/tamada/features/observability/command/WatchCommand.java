@@ -1,0 +1,99 @@
+package io.tamada.features.observability.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.Dialogue;
+import io.tamada.command.MemberApi;
+import io.tamada.command.MembersAlone;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.Watch;
+import io.tamada.config.StoreSettings;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.rest.control.Body;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+
+/// The dashboard in a terminal.
+@Command(
+        name = "watch",
+        description =
+                "Show the cluster and its events, redrawn in place until Ctrl-C. Without a terminal: a line for each change.",
+        footer = {"", "Example: tamada -c CONFIG.yml watch"})
+public final class WatchCommand extends StoreCommand {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final double REDRAW_SECONDS = 0.5;
+    private static final int EVENTS_SHOWN = 8;
+
+    /// Lines are cut at the window's edge while a picture is drawn.
+    private static final String BEGIN = "\u001b[H\u001b[?7l";
+
+    private static final String END_OF_LINE = "\u001b[K\n";
+    private static final String END = "\u001b[J\u001b[?7h";
+
+    /// The one that has answered last comes first.
+    private final SequencedMap<String, Member> members = new LinkedHashMap<>();
+
+    /// They are kept while no member answers, so that they are not printed again afterwards.
+    private List<ClusterEvent> events = List.of();
+
+    @Override
+    public void run(StoreOptions store) throws Failure {
+        StoreSettings settings = store.settings();
+        MemberApi api = new MemberApi(settings, PATIENCE);
+        members(store).forEach(member -> members.put(member.name().value(), member));
+        if (members.isEmpty()) {
+            throw new Failure(1, "the cluster has no member that could be asked");
+        }
+        List<String> before = List.of();
+        do {
+            WatchText now = look(api);
+            if (Dialogue.isTerminal()) {
+                print(BEGIN + now.screen().replace("\n", END_OF_LINE) + END);
+            } else {
+                now.lines().stream()
+                        .filter(Predicate.not(before::contains))
+                        .forEach(line -> print(line + "\n"));
+                before = now.lines();
+            }
+        } while (Watch.awaitNextOutput(REDRAW_SECONDS));
+    }
+
+    private static List<Member> members(StoreOptions store) throws Failure {
+        try {
+            return StoreOptions.read(store.settings(), StoreOptions.scope(null, store.settings()))
+                    .view()
+                    .members();
+        } catch (Failure failure) {
+            return MembersAlone.after(failure, store);
+        }
+    }
+
+    private WatchText look(MemberApi api) {
+        for (Member member : List.copyOf(members.values())) {
+            JsonNode overview = api.get(member, "/ui/overview").json();
+            if (overview != null && overview.has("sentence")) {
+                members.putFirst(member.name().value(), member);
+                for (JsonNode row : overview.path("members")) {
+                    String name = row.path("name").asText();
+                    members.put(
+                            name, Member.at(new MemberName(name), row.path("api_url").asText()));
+                }
+                long after = Math.max(0, overview.path("last_event").asLong() - EVENTS_SHOWN);
+                MemberApi.Answer answer = api.get(member, "/events?after=" + after);
+                if (answer.isGood()) {
+                    events = ClusterEvent.listOf(answer.text());
+                }
+                return new WatchText(overview, events);
+            }
+        }
+        return new WatchText(Body.empty().put("sentence", "No member answers."), events);
+    }
+}

@@ -1,0 +1,73 @@
+package io.tamada.features.observability.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.TextTable;
+import io.tamada.features.observability.events.ClusterEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// One look at the cluster, for `tamada watch`.
+record WatchText(JsonNode overview, List<ClusterEvent> events) {
+
+    private static final List<String> COLUMNS =
+            List.of("Member", "Role", "State", "TL", "Lag in bytes", "Guard", "Could take over");
+
+    String screen() {
+        List<List<String>> rows = new ArrayList<>();
+        for (JsonNode row : overview.path("members")) {
+            rows.add(
+                    List.of(
+                            text(row, "name"),
+                            text(row, "role"),
+                            text(row, "state"),
+                            text(row, "timeline"),
+                            text(row, "lag_bytes"),
+                            text(row, "guard"),
+                            takeOver(row)));
+        }
+        String title =
+                " %s, revision %s ".formatted(text(overview, "scope"), text(overview, "revision"));
+        return text(overview, "sentence")
+                + "\n"
+                + (overview.has("since") ? "Leader since " + text(overview, "since") : "")
+                + "\n\n"
+                + (rows.isEmpty()
+                        ? ""
+                        : new TextTable(title, COLUMNS, Set.of("TL", "Lag in bytes"), rows).text())
+                + "\n"
+                + events.stream()
+                        .map(event -> ClusterEvents.line(event) + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    /// Without the figures that move all the time.
+    List<String> lines() {
+        List<String> lines = new ArrayList<>(events.stream().map(ClusterEvents::line).toList());
+        lines.add(text(overview, "sentence"));
+        overview.path("members")
+                .forEach(
+                        row ->
+                                lines.add(
+                                        "%s: %s, %s"
+                                                .formatted(
+                                                        text(row, "name"),
+                                                        text(row, "role"),
+                                                        text(row, "state"))));
+        return lines;
+    }
+
+    private static String takeOver(JsonNode row) {
+        if (row.path("candidate").asBoolean()) {
+            return "yes";
+        }
+        return text(row, "role").endsWith("leader")
+                ? ""
+                : "no: " + text(row, row.has("trouble") ? "trouble" : "why_not");
+    }
+
+    private static String text(JsonNode node, String field) {
+        return ClusterEvents.plain(node.path(field).asText());
+    }
+}

@@ -1,0 +1,294 @@
+package io.tamada.features.observability.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.AbsentMembers;
+import io.tamada.command.LeaderHistory;
+import io.tamada.command.Moment;
+import io.tamada.command.PatroniMember;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.RuleId;
+import io.tamada.core.decision.TermCauses;
+import io.tamada.core.member.Member;
+import io.tamada.core.wal.TimelineHistory;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Why things are as they are, in sentences.
+///
+/// @param said what each member answers to `/why`.
+/// @param silent why it does not, of each member that does not.
+/// @param withoutEtcd whether the members are those that the local agent has recorded.
+record WhyText(
+        String scope,
+        ClusterView view,
+        List<LeaderTerm> terms,
+        Map<String, JsonNode> said,
+        Map<String, String> silent,
+        boolean withoutEtcd) {
+
+    /// The rules by which a standby takes the lead: a promotion follows.
+    private static final Set<String> PROMOTING =
+            Set.of(RuleId.RACE_WON_BY_RIGHT.code(), RuleId.REQUESTED_TAKES_OVER.code());
+
+    private static final String RULES =
+            "To list the rules and their codes, run: tamada why --rules\n";
+
+    WhyText(
+            String scope,
+            ClusterView view,
+            List<LeaderTerm> terms,
+            Map<String, JsonNode> said,
+            Map<String, String> silent) {
+        this(scope, view, terms, said, silent, /* withoutEtcd= */ false);
+    }
+
+    /// @param only the member that is asked about; null for the cluster.
+    /// @param causes as [Causes] tells them.
+    String of(@Nullable String only, String causes) {
+        StringBuilder text = new StringBuilder();
+        if (only == null) {
+            leader(text);
+            lastChange(text);
+            next(text);
+        } else {
+            member(text, only);
+        }
+        return text.append(causes).append('\n').append(RULES).toString();
+    }
+
+    private void next(StringBuilder text) {
+        SortedSet<String> others = names();
+        if (view.leader() != null) {
+            others.remove(view.leader().name().value());
+        }
+        if (others.isEmpty()) {
+            text.append("\nNobody else may lead next: there is no other member.\n");
+            return;
+        }
+        text.append("\nWho may lead next:\n");
+        for (String name : others) {
+            text.append("  ").append(name).append(": ").append(mayLead(name)).append('\n');
+        }
+    }
+
+    private SortedSet<String> names() {
+        TreeSet<String> names = new TreeSet<>();
+        view.members().forEach(member -> names.add(member.name().value()));
+        // The agent's record already includes the absent members, and omits those that have left.
+        if (!withoutEtcd) {
+            Set<String> absent = AbsentMembers.of(view, terms, Instant.now()).keySet();
+            terms.stream()
+                    .map(term -> term.leader().value())
+                    .filter(absent::contains)
+                    .forEach(names::add);
+        }
+        return names;
+    }
+
+    private @Nullable LeaderTerm termInForce() {
+        LeaderKey key = view.leader();
+        if (key == null) {
+            return null;
+        }
+        return terms.stream()
+                .filter(term -> term.epoch() == key.createRevision())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void leader(StringBuilder text) {
+        LeaderKey key = view.leader();
+        if (key == null) {
+            text.append("Nobody leads ").append(scope).append(".\n");
+            return;
+        }
+        LeaderTerm term = termInForce();
+        text.append(key.name()).append(" leads ").append(scope);
+        if (term == null) {
+            text.append("; it has left no record of how it came to (a Patroni leaves none).\n");
+        } else {
+            text.append(
+                    " since %s, on timeline %d.\n".formatted(term.began().at(), timeline(term)));
+            text.append("  It took the lead").append(cause(term.began())).append('\n');
+            promotedAnew(text, term);
+        }
+        now(text, key.name().value());
+    }
+
+    private int timeline(LeaderTerm term) {
+        Member member = view.leaderMember();
+        return member != null && member.timeline() != null
+                ? Math.max(member.timeline().id(), term.timeline())
+                : term.timeline();
+    }
+
+    private void now(StringBuilder text, String name) {
+        JsonNode answer = said.get(name);
+        if (answer == null) {
+            text.append("  It ").append(silence(name)).append(".\n");
+            return;
+        }
+        JsonNode decision = answer.path("decision");
+        text.append("  Its present decision is ")
+                .append(decision.path("rule").asText())
+                .append(": ")
+                .append(decision.path("sentence").asText());
+        if (decision.has("because")) {
+            text.append(" (").append(decision.path("because").asText()).append(')');
+        }
+        if (decision.has("since")) {
+            text.append(", since ").append(Moment.shortened(decision.path("since").asText()));
+        }
+        text.append('\n');
+        if (answer.has("store_failure")) {
+            text.append("  etcd does not answer it: ")
+                    .append(answer.path("store_failure").asText())
+                    .append('\n');
+        }
+    }
+
+    private void lastChange(StringBuilder text) {
+        LeaderTerm current = termInForce();
+        LeaderTerm before = null;
+        for (LeaderTerm term : terms) {
+            before = current == null || term.epoch() < current.epoch() ? term : before;
+        }
+        if (before == null) {
+            text.append(
+                    terms.isEmpty()
+                            ? "\nNo change of leader is on record.\n"
+                            : "\nNobody has led before it, as far as is on record.\n");
+            return;
+        }
+        text.append(
+                "\nBefore, %s led from %s, on timeline %d%s\n"
+                        .formatted(
+                                before.leader(),
+                                before.began().at(),
+                                before.timeline(),
+                                causeAfterComma(before.began())));
+        text.append("  ").append(end(before)).append('\n');
+    }
+
+    private String end(LeaderTerm term) {
+        LeaderTerm.Turn ended = term.ended();
+        if (ended == null) {
+            return "It left no reason why that ended: its lease ran out, or was taken, while it could"
+                    + " not write to etcd.";
+        }
+        LeaderTerm next =
+                terms.stream()
+                        .filter(other -> other.epoch() > term.epoch())
+                        .findFirst()
+                        .orElse(null);
+        return next != null && Moment.isBefore(next.began().at(), ended.at())
+                ? "That had ended when %s took over at %s; %s noted it at %s, when it came back or looked again%s"
+                        .formatted(
+                                next.leader(),
+                                next.began().at(),
+                                term.leader(),
+                                ended.at(),
+                                causeAfterComma(ended))
+                : "That ended at %s%s".formatted(ended.at(), cause(ended));
+    }
+
+    /// Promotions of this term besides the one that it began with: each was an outage of writes.
+    private void promotedAnew(StringBuilder text, LeaderTerm term) {
+        boolean beganByPromotion =
+                PROMOTING.contains(term.began().rule())
+                        || term.began().rule().equals(TermCauses.LEASE);
+        for (TimelineHistory.Entry entry : view.history().entries()) {
+            String at = entry.at();
+            if (at == null
+                    || !term.leader().value().equals(entry.newLeader())
+                    || Moment.isBefore(at, term.began().at())) {
+                continue;
+            }
+            if (beganByPromotion) {
+                beganByPromotion = false;
+                continue;
+            }
+            text.append(
+                    "  It was promoted anew at %s (timeline %d to %d), after its server had ended: tamada events %s\n"
+                            .formatted(
+                                    Moment.shortened(at),
+                                    entry.timeline().id(),
+                                    entry.timeline().id() + 1,
+                                    term.leader()));
+        }
+    }
+
+    /// The cause, to be appended to a clause.
+    private static String cause(LeaderTerm.Turn turn) {
+        String rule = turn.rule().equals(TermCauses.LEASE) ? "" : " by " + turn.rule();
+        return rule + ": " + LeaderHistory.reason(turn);
+    }
+
+    /// As [#cause], for a clause that already contains commas.
+    private static String causeAfterComma(LeaderTerm.Turn turn) {
+        return (turn.rule().equals(TermCauses.LEASE) ? "" : ",") + cause(turn);
+    }
+
+    private void member(StringBuilder text, String name) {
+        boolean leads = view.leader() != null && view.leader().name().value().equals(name);
+        if (leads) {
+            leader(text);
+        } else if (view.hasLeft(name)) {
+            text.append(name).append(" has left the cluster ").append(scope).append(".\n");
+        } else {
+            text.append(name).append(" does not lead ").append(scope).append(".\n");
+            now(text, name);
+            text.append("  To lead: ").append(mayLead(name)).append('\n');
+        }
+        LeaderTerm last = null;
+        for (LeaderTerm term : terms) {
+            boolean current = leads && term.equals(termInForce());
+            last = !current && term.leader().value().equals(name) ? term : last;
+        }
+        if (last != null) {
+            text.append(
+                    "\nIt led %sfrom %s, on timeline %d%s\n  %s\n"
+                            .formatted(
+                                    leads ? "before, " : "",
+                                    last.began().at(),
+                                    last.timeline(),
+                                    causeAfterComma(last.began()),
+                                    end(last)));
+        }
+    }
+
+    private String mayLead(String name) {
+        JsonNode answer = said.get(name);
+        Member member = view.member(name);
+        if (answer == null
+                && member != null
+                && PatroniMember.TELLS_NOTHING.equals(silent.get(name))) {
+            String against = PatroniMember.whyNot(view, member);
+            return against == null
+                    ? "nothing in etcd speaks against it; its agent is a Patroni, which tells no more"
+                    : "may not, because: " + against;
+        }
+        if (answer == null) {
+            return "it " + silence(name) + "; who does not answer cannot be elected";
+        }
+        if (answer.has("why_not")) {
+            String rule = answer.path("decision").path("rule").asText();
+            return "may not, because: "
+                    + answer.path("why_not").asText()
+                    + (TermCauses.declinesLock(rule) ? " [" + rule + "]" : "");
+        }
+        return "nothing speaks against it";
+    }
+
+    private String silence(String name) {
+        return silent.getOrDefault(
+                name, "is not among the members: its agent does not run, or has lost etcd");
+    }
+}

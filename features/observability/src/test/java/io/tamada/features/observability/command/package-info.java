@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.observability.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.features.observability.incident;
-
-import org.jspecify.annotations.NullMarked;
