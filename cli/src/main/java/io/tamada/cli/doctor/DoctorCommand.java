@@ -18,6 +18,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.features.pooler.MemberPooler;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeAnswer;

@@ -3,6 +3,7 @@ package io.tamada.cli.doctor;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.failover.LeaderChangeDetector;
+import io.tamada.features.api.Diagnosis;
 import java.util.List;
 
 /// Reports a failover or switchover in progress, in place of the findings that it causes.

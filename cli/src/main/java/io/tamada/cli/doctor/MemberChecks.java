@@ -12,6 +12,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
+import io.tamada.features.api.Diagnosis;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

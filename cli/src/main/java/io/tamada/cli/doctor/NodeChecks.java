@@ -12,6 +12,7 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvReply;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;

@@ -1,5 +1,6 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.features.api.Diagnosis;
 import io.tamada.features.pooler.MemberPooler;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.command.StoreOptions;
 import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.api.Diagnosis;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.tamada.cli.doctor;
 
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.StartCheck;
 import java.util.List;
 import java.util.Map;

@@ -15,6 +15,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.wal.Lsn;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.tls.PemFiles;

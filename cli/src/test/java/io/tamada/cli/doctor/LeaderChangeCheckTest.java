@@ -10,6 +10,7 @@ import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.Body;
 import java.time.Instant;
 import java.util.Map;

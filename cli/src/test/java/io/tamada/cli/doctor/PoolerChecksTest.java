@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.features.pooler.MemberPooler;
 import io.tamada.features.pooler.PoolStatus;
 import io.tamada.rest.PoolerApi;

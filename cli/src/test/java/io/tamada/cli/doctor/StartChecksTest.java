@@ -3,6 +3,7 @@ package io.tamada.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.command.MemberApi.Answer;
+import io.tamada.features.api.Diagnosis;
 import org.junit.jupiter.api.Test;
 
 class StartChecksTest {

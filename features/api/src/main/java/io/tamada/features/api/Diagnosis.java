@@ -1,0 +1,59 @@
+package io.tamada.features.api;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Collects the findings of `tamada doctor`. Each finding is printed as one line.
+public final class Diagnosis {
+
+    /// The severity of a finding. Only `FAIL` makes `tamada doctor` exit with code 1.
+    public enum Grade {
+        OK,
+        WARN,
+        FAIL
+    }
+
+    /// @param about the subject of the finding.
+    /// @param cure what the operator should do; empty if there is nothing to do.
+    public record Finding(Grade grade, String about, String text, String cure) {
+
+        public String line() {
+            return "%-4s  %s: %s%s\n"
+                    .formatted(grade, about, text, cure.isEmpty() ? "" : "; " + cure);
+        }
+    }
+
+    private final List<Finding> findings = new ArrayList<>();
+
+    public void ok(String about, String text) {
+        add(new Finding(Grade.OK, about, text, ""));
+    }
+
+    /// @param hint what the operator should do.
+    public void warn(String about, String text, String hint) {
+        add(new Finding(Grade.WARN, about, text, hint));
+    }
+
+    /// @param hint what the operator should do.
+    public void fail(String about, String text, String hint) {
+        add(new Finding(Grade.FAIL, about, text, hint));
+    }
+
+    public void add(Finding finding) {
+        findings.add(finding);
+    }
+
+    public List<Finding> findings() {
+        return List.copyOf(findings);
+    }
+
+    public int count(Grade grade) {
+        return (int) findings.stream().filter(finding -> finding.grade() == grade).count();
+    }
+
+    public String text() {
+        StringBuilder text = new StringBuilder();
+        findings.forEach(finding -> text.append(finding.line()));
+        return text.toString();
+    }
+}

@@ -1,0 +1,58 @@
+package io.tamada.features.api;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.port.TimeSource;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.http.WebQuestions;
+import io.tamada.rest.RestSettings;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the agent provides to one feature. Every method may be called from any thread.
+public interface FeatureContext {
+
+    /// The settings that are in effect now. A reload changes them.
+    AgentSettings settings();
+
+    /// The effective settings of the REST API, with the credentials that other members expect.
+    RestSettings restSettings();
+
+    /// The result of the latest cycle of the HA loop; null before the first cycle.
+    @Nullable Snapshot snapshot();
+
+    /// The monotonic clock that the HA loop uses.
+    TimeSource clock();
+
+    /// The directory `DATA_DIR.tamada`. It exists when [Feature#start] is called. A feature keeps
+    /// its files in a subdirectory that has the feature's name.
+    Path stateDirectory();
+
+    /// The PostgreSQL server of this member.
+    LocalInstance server();
+
+    /// The HTTP client, configured with the TLS settings for requests to other members.
+    WebQuestions http();
+
+    /// The connection to etcd that the features share. The HA loop has its own, so a feature cannot
+    /// delay a renewal of the lease. It is null until the agent has connected, which happens before
+    /// the first snapshot.
+    @Nullable EtcdConnection etcd();
+
+    /// Runs the action once on the feature's thread, as soon as [#etcd] is available. An action
+    /// that is registered in [Feature#start] runs before the first snapshot is observed.
+    void onEtcdConnected(Consumer<EtcdConnection> action);
+
+    /// Runs the action on the feature's thread after a key with this prefix may have changed.
+    /// Several changes can result in one call. The agent has one watch, so the key must be below
+    /// the cluster's prefix.
+    void onKeyChange(Bytes keyPrefix, Runnable action);
+
+    /// Starts and schedules background work.
+    FeatureThreads threads();
+
+    /// The other features of this agent.
+    RunningFeatures features();
+}

@@ -1,0 +1,39 @@
+package io.tamada.features.api;
+
+import io.tamada.command.StoreOptions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/// Declares a feature. An implementation is a public class with a public constructor without
+/// parameters, and is listed in `META-INF/services/io.tamada.features.api.FeatureProvider`.
+///
+/// Every `tamada` process instantiates all providers, so a provider has no state and does no work
+/// in its constructor.
+public interface FeatureProvider {
+
+    /// Returns the providers on the class path, ordered by name.
+    static List<FeatureProvider> installed() {
+        return ServiceLoader.load(FeatureProvider.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .sorted(Comparator.comparing(FeatureProvider::name))
+                .toList();
+    }
+
+    /// The name in the log, in `tamada doctor` and in `GET /v1/features`, such as `pooler`.
+    String name();
+
+    /// Constructs the feature on its own thread while the agent starts. Another agent may still
+    /// own the state directory, so files and processes must not be touched before [Feature#start].
+    Feature create(FeatureContext context);
+
+    /// The feature's subcommands of `tamada`: classes that are annotated with picocli's `@Command`.
+    default List<Class<?>> commands() {
+        return List.of();
+    }
+
+    /// Runs in `tamada doctor`, for checks that compare members or must work when an agent is down.
+    /// A check of one member belongs in [Feature#check].
+    default void checkCluster(DoctorContext cluster, Diagnosis diagnosis)
+            throws StoreOptions.Failure {}
+}

@@ -1,0 +1,12 @@
+package io.tamada.features.api;
+
+import io.tamada.postgres.server.InstanceProcesses;
+import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.settings.PostgresSettings;
+
+/// Gives a feature access to the PostgreSQL server of this member. Only the HA loop starts, stops
+/// and promotes the server; a feature requests these actions through the REST API.
+///
+/// @param sessions opens SQL connections.
+public record LocalInstance(
+        PostgresSettings settings, Sessions sessions, InstanceProcesses processes) {}
