@@ -6,8 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Runs with `./tamada test --thorough` and `--faults`. The gate has to end within a quarter of an
-/// hour, and its minutes go to what no other test, row of the long tier or simulated run shows.
+/// Marks a test that runs only with `./tamada test --thorough` or `--faults`. CI does not run it,
+/// because another test, a fault scenario or the simulator covers most of what it shows. A test
+/// that takes long but that CI must run has `@Tag("slow")` instead.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfSystemProperty(named = "tamada.thorough", matches = "true")

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -176,6 +177,7 @@ class CommandLinesTest {
     }
 
     @Test
+    @Tag("slow")
     void anEtcdThatIsAwayIsOneLineAndNoTalkOfALibrary() throws Exception {
         Path file =
                 Files.writeString(

@@ -11,10 +11,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that connect anew all the time while the primary ends, one after another, as an
 /// application without a pool does. None of them has a timeout of its own.
+@Tag("slow")
 final class NewClientsTest {
 
     private static final Duration LONGEST = Duration.ofSeconds(5);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.haproxy.FakeMember.Role;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of old sessions when the primary freezes: after a reload, and without one.
+@Tag("slow")
 final class ReloadTest {
 
     private static final Duration OLD_WORKER_LIFE = Duration.ofSeconds(4);

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A request to cancel a query arrives on a new connection, and must reach the server that has the
 /// client's session.
+@Tag("slow")
 final class SourceAffinityTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

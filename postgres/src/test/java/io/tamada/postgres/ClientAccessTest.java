@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the health checks are told about real servers on which clients and the agent fare
 /// differently.
 @Unprivileged
+@Tag("slow")
 class ClientAccessTest {
 
     private static final PosixClock CLOCK = new PosixClock();

@@ -28,12 +28,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clones and rewinds that are refused, killed in the middle, or must make room, on real
 /// PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class InterruptionTest {
 
     private static final int KILLED_REWINDS = 4;

@@ -39,6 +39,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
@@ -46,6 +47,7 @@ import org.postgresql.replication.LogSequenceNumber;
 
 /// One node on real PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class LinuxPostgresControlTest {
 
     @TempDir Path root;

@@ -21,11 +21,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The agent comes into its own server whatever users have set for themselves.
 @Unprivileged
+@Tag("slow")
 class OwnWayInTest {
 
     private static final List<String> FOR_USERS =

@@ -16,11 +16,13 @@ import io.tamada.platform.os.PosixKill;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What an instance on its way back shows of itself, on real PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class RecoveryProgressTest {
 
     @TempDir Path root;

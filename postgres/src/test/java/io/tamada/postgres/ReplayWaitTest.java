@@ -12,11 +12,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real standby reports each way in which its replay can wait on purpose.
 @Unprivileged
+@Tag("slow")
 class ReplayWaitTest {
 
     @TempDir Path root;

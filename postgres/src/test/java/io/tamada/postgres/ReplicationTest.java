@@ -27,11 +27,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes on real PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class ReplicationTest {
 
     @TempDir Path root;

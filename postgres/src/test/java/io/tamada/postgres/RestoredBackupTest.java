@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Data directories that come from a backup or a snapshot, on real PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class RestoredBackupTest {
 
     @TempDir Path root;

@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The user's scripts on real PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class ScriptsTest {
 
     @TempDir Path root;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +177,7 @@ class HostileInputTest {
     }
 
     @Test
+    @Tag("slow")
     void healthChecksGoOnMeanwhile() throws Exception {
         List<Thread> attackers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {

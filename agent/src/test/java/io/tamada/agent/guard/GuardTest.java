@@ -24,11 +24,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The guard's program beside real PostgreSQL.
 @Unprivileged
+@Tag("slow")
 class GuardTest {
 
     /// From an instant to the end of every process, on a machine that other tests keep busy.

@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What an operator gets wrong: each ends with an exit code and one clear text, and takes
 /// nothing.
+@Tag("slow")
 class BadInputTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

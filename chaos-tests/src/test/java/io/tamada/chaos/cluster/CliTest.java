@@ -7,10 +7,12 @@ import io.tamada.chaos.Thorough;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The commands of operators, on a live cluster.
+@Tag("slow")
 class CliTest {
 
     private static final Duration BACK = Duration.ofSeconds(30);

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An external HAProxy in front of a cluster of `tamada setup`, which uses TLS and a managed etcd.
 /// The proxy's commands get only an address and the CA certificate.
+@Tag("slow")
 class ExternalProxyTest {
 
     private static final String GAP = "checks db1, but not db2";

@@ -12,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What the dashboard, the commands and the events say while the leader changes.
+@Tag("slow")
 class LeaderChangeDisplayTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

@@ -3,16 +3,16 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.chaos.Thorough;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `tamada leave NAME` in a cluster with an external etcd.
-@Thorough
+@Tag("slow")
 class MemberRemovalTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

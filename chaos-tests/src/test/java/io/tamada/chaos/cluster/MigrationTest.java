@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A live Patroni cluster becomes one of Tamada and goes back, node by node, on the same files,
 /// the same data and the same keys, while clients write.
+@Tag("slow")
 class MigrationTest {
 
     private static final Duration BACK = Duration.ofSeconds(60);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -57,6 +58,7 @@ class NodeLossTest {
     }
 
     @Test
+    @Tag("slow")
     void aFormerPrimaryWithWalOfItsOwnReturnsByRewind() throws Exception {
         TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
@@ -163,6 +165,7 @@ class NodeLossTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterThatLosesPowerComesBackWithEveryRow() {
         TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
         TestNode before = cluster.awaitOnePrimaryAndStreaming(3, BACK);

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static io.tamada.chaos.cluster.TestMachines.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.TestMachines.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The procedures of docs/operations/replace-nodes.md, under a writer, with synchronous
 /// replication.
+@Tag("slow")
 class NodeReplacementTest {
 
     private static final String STANDBYS =
@@ -66,7 +67,6 @@ class NodeReplacementTest {
         assertNoWriteIsLost(nodes.query(3, IN_RECOVERY).equals("f") ? 3 : 4);
     }
 
-    @Thorough
     @Test
     void twoNodesTolerateTheLossOfTheStandbyAndRecoverFromTheLossOfThePrimary() throws IOException {
         begin(3);

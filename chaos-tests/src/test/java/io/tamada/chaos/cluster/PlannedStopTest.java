@@ -3,17 +3,18 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.chaos.Thorough;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What a switchover, a restart and a failover wait for or refuse, and their overrides.
+@Tag("slow")
 class PlannedStopTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -23,7 +24,6 @@ class PlannedStopTest {
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
     @Test
-    @Thorough
     void onlyPooledTransactionsDelayAStop() throws Exception {
         TestCluster cluster = CLUSTERS.planned(TWO_NODES).withPoolers().start();
         TestNode first = cluster.awaitOnePrimaryAndStreaming(2, TestCluster.BOOTSTRAP);
@@ -114,7 +114,6 @@ class PlannedStopTest {
     }
 
     @Test
-    @Thorough
     void theLastLivingMemberIsPromotedWhenTheOperatorConfirms() {
         TestCluster cluster =
                 CLUSTERS.planned(

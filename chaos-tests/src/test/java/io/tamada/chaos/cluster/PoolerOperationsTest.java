@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.chaos.Thorough;
 import io.tamada.features.pooler.PgBouncerRelease;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
@@ -28,11 +27,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The poolers under everyday operations. The scenarios share one cluster to save time.
-@Thorough
+@Tag("slow")
 class PoolerOperationsTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.chaos.Thorough;
 import io.tamada.postgres.server.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,11 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What applications notice through the poolers.
-@Thorough
+@Tag("slow")
 class PoolingTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

@@ -3,10 +3,12 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Commands over the API and by `patronictl`, on a cluster under load.
+@Tag("slow")
 class RestCommandsTest {
 
     private static final Duration BACK = Duration.ofSeconds(30);

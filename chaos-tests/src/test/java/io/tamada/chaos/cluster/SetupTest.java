@@ -12,9 +12,11 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follows the manual with clusters that `tamada setup` creates.
+@Tag("slow")
 class SetupTest {
 
     private final SetupNodes nodes = new SetupNodes();

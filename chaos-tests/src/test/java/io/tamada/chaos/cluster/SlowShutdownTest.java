@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 
 /// Planned stops of a primary whose WAL consumers or whose archive do not respond.
+@Tag("slow")
 class SlowShutdownTest {
 
     /// Shorter than `wal_sender_timeout`, after which PostgreSQL would give up by itself.

@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A cluster that follows another one: it copies it, follows it through a failover of its own
 /// leader, and is promoted when the setting goes.
-@Thorough
+@Tag("slow")
 class StandbyClusterTest {
 
     private static final Duration BACK = Duration.ofSeconds(60);
@@ -83,6 +84,7 @@ class StandbyClusterTest {
     }
 
     @Test
+    @Thorough
     void aStandbyClusterFollowsFailsOverAndIsPromoted() throws Exception {
         TestCluster site = CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(2)).start();
         TestNode main = site.awaitOnePrimaryAndStreaming(2, BACK);

@@ -7,10 +7,12 @@ import io.tamada.chaos.Thorough;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What a cluster says of itself, on a live one.
+@Tag("slow")
 class WhyTest {
 
     private static final Duration BACK = Duration.ofSeconds(60);

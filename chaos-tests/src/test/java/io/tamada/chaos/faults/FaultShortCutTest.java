@@ -6,9 +6,11 @@ import io.tamada.chaos.Thorough;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One repeat of the rows that say most, with the busy clients, for every change.
+@Tag("slow")
 class FaultShortCutTest {
 
     private static Tier tier;

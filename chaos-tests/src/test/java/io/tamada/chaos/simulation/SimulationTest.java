@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,6 +58,7 @@ final class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("seedsThatFailedOnce")
+    @Tag("slow")
     void aSeedThatFailedOnceFailsNoMore(long seed) {
         Simulation.Result result = Simulation.run(seed);
         assertThat(result.violation()).as(() -> SimMain.describe(result)).isNull();
@@ -74,6 +76,7 @@ final class SimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("slow")
     void aMistakeIsFound(Mutation mutation) throws InterruptedException {
         Set<Violation.Kind> found = EnumSet.noneOf(Violation.Kind.class);
         for (long from = 1; from <= SEEDS_FOR_A_MISTAKE; from += SEEDS_AT_A_TIME) {

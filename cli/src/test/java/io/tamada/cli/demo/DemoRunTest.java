@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Starting and ending a demo whose agents are shell scripts; etcd and HAProxy are real.
 @Timeout(60)
+@Tag("slow")
 final class DemoRunTest {
 
     private static final Pattern DIRECTORY = Pattern.compile(" in (/\\S*tamada-demo-\\d+)");

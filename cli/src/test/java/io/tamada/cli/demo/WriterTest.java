@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The writer against a PostgreSQL of its own, which goes away and comes back.
+@Tag("slow")
 final class WriterTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

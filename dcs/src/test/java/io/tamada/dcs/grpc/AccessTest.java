@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Users with passwords, and TLS.
+@Tag("slow")
 final class AccessTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

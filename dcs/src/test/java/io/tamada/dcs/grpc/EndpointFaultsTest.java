@@ -25,10 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three members of etcd, one of which fails.
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 final class EndpointFaultsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);

@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Endpoints that no configuration names.
+@Tag("slow")
 final class EndpointSearchTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);

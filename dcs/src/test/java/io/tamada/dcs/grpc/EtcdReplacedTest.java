@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An etcd whose only member is replaced by another one while a connection is in use.
+@Tag("slow")
 final class EtcdReplacedTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);

@@ -19,9 +19,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An etcd that has been written full.
+@Tag("slow")
 final class EtcdUpkeepTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What wakes the loop, whatever happens to etcd.
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 final class EtcdWatchTest {
 
     private static final ClusterKeys KEYS = new ClusterKeys("service", "w");

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /// The contract over three real members of etcd.
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 final class RealEtcdClusterTest extends EtcdClusterContract {
 
     private static List<EtcdServer> servers;

@@ -7,9 +7,11 @@ import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.etcd.EtcdServer;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Takes a cluster out of a real etcd.
+@Tag("slow")
 class RemoveClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(5);

@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members of etcd as nodes run them, in processes of their own.
+@Tag("slow")
 final class SupervisedEtcdTest {
 
     private static final String SECRET = "correct horse battery staple";

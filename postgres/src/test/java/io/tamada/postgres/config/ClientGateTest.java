@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The gate of a first primary, on real PostgreSQL, where synchronous mode is off.
 @Unprivileged
+@Tag("slow")
 class ClientGateTest {
 
     @TempDir Path root;

@@ -13,11 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Things that break between two starts, without the running server noticing.
 @Unprivileged
+@Tag("slow")
 class RestartCheckTest {
 
     @TempDir Path root;

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Settings that a running server passes over, tried on data whose server is down.
 @Unprivileged
+@Tag("slow")
 class StartTrialTest {
 
     private static final PostgresPart NOTHING = PostgresPart.DEFAULTS;

@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whom commits wait for comes into force on a real server also where the file says it already.
 @Unprivileged
+@Tag("slow")
 class SynchronousNamesTest {
 
     private static final String SHOW = "SHOW synchronous_standby_names";

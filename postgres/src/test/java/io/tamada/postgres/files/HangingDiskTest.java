@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What hangs is a named pipe without anybody at its other end: opening it does not return.
 @Unprivileged
+@Tag("slow")
 class HangingDiskTest {
 
     @TempDir Path root;

@@ -20,11 +20,13 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent finds the mark of a bootstrap that it has not seen the end of.
 @Unprivileged
+@Tag("slow")
 class InitdbLeftoversTest {
 
     @TempDir Path root;

@@ -14,11 +14,13 @@ import io.tamada.postgres.TestNode;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nothing takes the request for a promotion back while the server runs.
 @Unprivileged
+@Tag("slow")
 class PromotionRequestTest {
 
     @TempDir Path root;

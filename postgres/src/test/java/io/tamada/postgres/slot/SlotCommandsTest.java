@@ -11,10 +11,12 @@ import io.tamada.postgres.Unprivileged;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Unprivileged
+@Tag("slow")
 class SlotCommandsTest {
 
     @TempDir Path root;

@@ -17,11 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A logical slot survives the change of the primary, on servers that do not do it themselves.
 @Unprivileged
+@Tag("slow")
 class SlotCopiesTest {
 
     private static final Logical FEED = new Logical("postgres", "test_decoding");
