@@ -1,0 +1,23 @@
+package io.tamada.rest.api;
+
+/// Who may call an endpoint. New endpoints use [#PUBLIC] or [#AUTHENTICATED]; the other levels
+/// exist for the endpoints outside `/v1`.
+public enum AccessLevel {
+    /// Anyone who can connect. It is valid only for `GET` endpoints that reveal no secret.
+    PUBLIC,
+
+    /// A client that passes the allowlist and presents a password or a client certificate. If the
+    /// agent is configured with neither, every request is refused.
+    AUTHENTICATED,
+
+    /// A client that passes the configured checks, as in Patroni. If none is configured, only the
+    /// local machine and the cluster's members are accepted.
+    OPERATOR,
+
+    /// Like [#OPERATOR], and the request must carry the header [Caller#OPERATOR_HEADER], which a
+    /// page of another origin cannot send.
+    DASHBOARD,
+
+    /// Another agent: a client with the password or, if none is configured, a member's address.
+    MEMBER
+}

@@ -1,0 +1,50 @@
+package io.tamada.rest.api;
+
+import io.tamada.core.cluster.ConfigChange.Author;
+import java.net.InetAddress;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// The client of a request that has passed the access rule. A controller method receives it by
+/// declaring a parameter of this type.
+///
+/// @param authenticated whether the client was verified by a password or a client certificate. It
+///     is always false for a public endpoint.
+/// @param operator the unverified name in the header [#OPERATOR_HEADER], or null.
+/// @param authorization the `Authorization` header, for requests to other members on the client's
+///     behalf.
+/// @param request the method and the path, such as `POST /restart`.
+public record Caller(
+        InetAddress address,
+        boolean authenticated,
+        @Nullable String operator,
+        @Nullable String authorization,
+        String request) {
+
+    /// The header in which `tamada` and the dashboard send the name of their user.
+    public static final String OPERATOR_HEADER = "Tamada-Operator";
+
+    private static final int MAX_NAME_LENGTH = 60;
+
+    /// The name under which a change is recorded, such as `ann@db1 (10.0.0.7)`.
+    public String actor() {
+        String name = operator == null ? "" : operator.strip();
+        return name.isEmpty()
+                ? address.getHostAddress()
+                : "%s (%s)"
+                        .formatted(
+                                name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)),
+                                address.getHostAddress());
+    }
+
+    /// The actor, the request and the current time, for the configuration history and for events.
+    public Author author() {
+        return new Author(actor(), request, Instant.now().toEpochMilli());
+    }
+
+    /// The credentials are omitted.
+    @Override
+    public String toString() {
+        return request + " from " + address.getHostAddress();
+    }
+}
