@@ -9,6 +9,7 @@ import io.tamada.platform.log.LogSettings;
 ///
 /// @param scope the name of the cluster.
 /// @param namespace the first part of every key in the store, without slashes at its ends.
+/// @param values the settings that features declare.
 @RecordBuilder
 public record AgentSettings(
         String scope,
@@ -22,7 +23,8 @@ public record AgentSettings(
         WatchdogSettings watchdog,
         TamadaSettings tamada,
         CtlSettings ctl,
-        LogSettings log)
+        LogSettings log,
+        NodeValues values)
         implements AgentSettingsBuilder.With {
 
     /// These, and what they are silent about from the dynamic configuration.
@@ -43,6 +45,7 @@ public record AgentSettings(
                 .tags(tags)
                 .tamada(running.tamada.withWebhooks(tamada.webhooks()))
                 .log(log)
+                .values(values.reloadedInto(running.values))
                 .build();
     }
 

@@ -7,6 +7,8 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.TlsNames;
 import io.tamada.dcs.codec.Warnings;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.postgres.hooks.Scripts;
 import java.util.List;
 import java.util.Map;
@@ -79,10 +81,21 @@ final class DynamicCheck {
                 "ignore_startup_parameters",
                 "pause_budget");
         pooling.warnAboutTheRest();
-        ours.warnAboutTheRest();
+        features(ours, "tamada");
         ClusterConfig config = asStored(section);
         if (config != null) {
             leaseRule(section, config);
+        }
+        section.warnAboutTheRest();
+    }
+
+    private static void features(Section section, String key) {
+        SettingsSchema features = SettingsSchema.ofFeatures(SettingScope.CLUSTER);
+        for (String name : features.namesIn(key)) {
+            section.ignore(name);
+            if (features.setting(key + "." + name) == null) {
+                features(section.section(name), key + "." + name);
+            }
         }
         section.warnAboutTheRest();
     }

@@ -1,5 +1,8 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingType;
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -24,6 +27,18 @@ final class Environment {
                             new Variable("tamada.webhooks.default.format", Kind.TEXT),
                             "TAMADA_WEBHOOK_SECRET",
                             new Variable("tamada.webhooks.default.secret", Kind.TEXT)));
+
+    static {
+        for (var setting : SettingsSchema.ofFeatures(SettingScope.NODE).settings()) {
+            Kind kind =
+                    switch (setting.type()) {
+                        case SettingType.TextListType _ -> Kind.LIST;
+                        case SettingType.TextType _, SettingType.NameType _ -> Kind.TEXT;
+                        default -> Kind.SCALAR;
+                    };
+            setting.variables().forEach(name -> OWN.put(name, new Variable(setting.key(), kind)));
+        }
+    }
 
     /// How the text of a variable becomes a value.
     private enum Kind {

@@ -2,6 +2,8 @@ package io.tamada.config;
 
 import io.tamada.core.cluster.TruthValue;
 import io.tamada.core.time.Durations;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -77,6 +79,60 @@ final class Section {
         }
         Origin here = value == null ? origin() : value.origin();
         return new Section(problems, key(name), new YamlValue.Mapping(here, Map.of()));
+    }
+
+    /// Returns the value of a setting of this section, or null if it is absent or invalid.
+    @SuppressWarnings("unchecked") // Each case returns the Java type that its SettingType names.
+    <T> @Nullable T find(SettingDefinition<T> setting) {
+        String name = setting.name();
+        if (setting.isSecret()) {
+            return secret(name) instanceof Secret(String text) ? (T) text : null;
+        }
+        YamlValue value = value(name);
+        return value == null ? null : (T) parse(name, setting.type(), value);
+    }
+
+    private @Nullable Object parse(String name, SettingType<?> type, YamlValue value) {
+        String written = value instanceof YamlValue.Scalar scalar ? scalar.text() : "";
+        return switch (type) {
+            case SettingType.BooleanType() -> flag(name);
+            case SettingType.TextType() -> text(name);
+            case SettingType.NameType() -> word(name);
+            case SettingType.TextListType() -> textsOrNull(name);
+            case SettingType.IntegerType integer ->
+                    checked(
+                            name,
+                            value,
+                            integer.inRange(asNumber(value)),
+                            range(integer.minimum(), integer.maximum()));
+            case SettingType.DurationType duration ->
+                    checked(
+                            name,
+                            value,
+                            duration.parse(written),
+                            duration.allowsZero()
+                                    ? "a length of time such as 60 or 1min"
+                                    : "a length of time above zero, such as 60 or 1min");
+            case SettingType.SizeType size ->
+                    checked(name, value, size.parse(written), "a number of bytes, such as 10GB");
+            case SettingType.ChoiceType<?> choice ->
+                    checked(
+                            name,
+                            value,
+                            choice.parse(
+                                    value instanceof YamlValue.Scalar(_, Boolean on, _)
+                                            ? (on ? "on" : "off")
+                                            : written),
+                            "one of " + String.join(", ", choice.words().keySet()));
+        };
+    }
+
+    private @Nullable Object checked(
+            String name, YamlValue value, @Nullable Object parsed, String expected) {
+        if (parsed == null) {
+            wrong(name, value, expected);
+        }
+        return parsed;
     }
 
     /// Text. A number is taken as text where it reads the same; `yes` and `0600` do not.

@@ -1,5 +1,9 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingEffect;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -108,7 +112,20 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                 }
             }
         }
+        for (var setting : SettingsSchema.ofFeatures(SettingScope.NODE).settings()) {
+            if (!Objects.equals(valueOf(before, setting), valueOf(after, setting))) {
+                changed.add(setting.key());
+                if (setting.effect() == SettingEffect.RESTART) {
+                    needRestart.add(setting.key());
+                }
+            }
+        }
         return new SettingsChange(changed, needRestart);
+    }
+
+    private static @Nullable Object valueOf(AgentSettings settings, SettingDefinition<?> setting) {
+        Object value = settings.values().find(setting);
+        return value == null ? setting.defaultValue() : value;
     }
 
     private static Setting reload(String key, Function<AgentSettings, @Nullable Object> value) {

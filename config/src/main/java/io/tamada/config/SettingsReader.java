@@ -87,6 +87,8 @@ public final class SettingsReader {
         root.ignore("thread_pool_size", "thread_stack_size");
         root.refuse("citus", "remove it, or keep this cluster on Patroni");
         PostgresqlSettings postgresql = PostgresqlReader.read(root.section("postgresql"));
+        Section tamada = root.section("tamada");
+        NodeValues features = NodeValues.read(tamada);
         AgentSettings settings =
                 new AgentSettings(
                         scope,
@@ -99,9 +101,10 @@ public final class SettingsReader {
                         postgresql,
                         tags(root.section("tags")),
                         watchdog(root.section("watchdog")),
-                        tamada(root.section("tamada"), nodesEtcd, postgresql.dataDirectory()),
+                        tamada(tamada, nodesEtcd, postgresql.dataDirectory()),
                         CtlSettings.read(root.section("ctl")),
-                        LogReader.read(root.section("log")));
+                        LogReader.read(root.section("log")),
+                        features);
         if (settings.tamada().node() != null) {
             NodeReader.needsAddress(root.section("restapi"), settings.rest().connectAddress());
         }

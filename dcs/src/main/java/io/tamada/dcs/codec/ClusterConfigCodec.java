@@ -9,6 +9,9 @@ import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingValues;
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +28,11 @@ public final class ClusterConfigCodec {
     private static final int DEFAULT_PORT = 5432;
     private static final int HIGHEST_PORT = 65_535;
 
+    private record ParsedConfig(String json, SettingValues values) {}
+
+    /// Features read their settings from every snapshot, and the configuration seldom changes.
+    private static volatile @Nullable ParsedConfig lastParsed;
+
     private ClusterConfigCodec() {}
 
     /// The configuration, or null when the value is no JSON object.
@@ -37,6 +45,12 @@ public final class ClusterConfigCodec {
         Settings settings = new Settings(json, "config", warnings);
         Settings ours = ours(json.get("tamada"), warnings);
         RemoteSource remote = remote(json.get("standby_cluster"), warnings);
+        DynamicValues features = new DynamicValues(json, warnings);
+        if (json.path("tamada").isObject()) {
+            for (var setting : SettingsSchema.ofFeatures(SettingScope.CLUSTER).settings()) {
+                var _ = features.find(setting);
+            }
+        }
         return absent.with()
                 .ttl(settings.positiveSeconds("ttl", absent.ttl()))
                 .loopWait(settings.positiveSeconds("loop_wait", absent.loopWait()))
@@ -77,6 +91,21 @@ public final class ClusterConfigCodec {
                 .postgres(postgres(json.get("postgresql"), warnings))
                 .json(value.text())
                 .build();
+    }
+
+    /// Returns the values of a configuration, from which a feature reads its cluster settings.
+    /// Invalid values are not reported here, because [#decode] has reported them.
+    public static SettingValues values(ClusterConfig config) {
+        ParsedConfig parsed = lastParsed;
+        if (parsed == null || !parsed.json().equals(config.json())) {
+            ObjectNode json = Json.parseObject(Bytes.utf8(config.json()));
+            parsed =
+                    new ParsedConfig(
+                            config.json(),
+                            new DynamicValues(json == null ? Json.object() : json, _ -> {}));
+            lastParsed = parsed;
+        }
+        return parsed.values();
     }
 
     private static PoolingSettings pooling(Settings settings) {

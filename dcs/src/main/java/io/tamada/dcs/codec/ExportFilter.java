@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -153,8 +156,14 @@ public final class ExportFilter {
         return node;
     }
 
+    private static boolean isDeclaredSecret(String key) {
+        SettingDefinition<?> setting = SettingsSchema.ofFeatures(SettingScope.NODE).setting(key);
+        return setting != null && setting.isSecret();
+    }
+
     private static boolean isSensitive(String setting, String value) {
         if (isCommand(setting)
+                || isDeclaredSecret(setting)
                 || SENSITIVE_SETTING.matcher(setting).find()
                 || SCRIPT_OPTION.matcher(setting).find()
                 || Secrets.isSecretName(setting.substring(setting.lastIndexOf('.') + 1))

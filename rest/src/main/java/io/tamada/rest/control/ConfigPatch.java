@@ -2,6 +2,9 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -137,6 +140,11 @@ public final class ConfigPatch {
         }
     }
 
+    private static boolean isProtected(String key) {
+        SettingDefinition<?> setting = SettingsSchema.ofFeatures(SettingScope.CLUSTER).setting(key);
+        return setting != null && setting.isProtected();
+    }
+
     /// PostgreSQL does not tell upper case from lower. A mapping in `postgresql` is a way to make a
     /// replica, or another set of commands, whatever its name is.
     private static void collect(String path, JsonNode node, SortedMap<String, JsonNode> found) {
@@ -148,7 +156,7 @@ public final class ConfigPatch {
                         path.equals(POSTGRESQL)
                                 && entry.getValue() instanceof ObjectNode
                                 && !name.equals(PARAMETERS);
-                if (isMethod || COMMANDS.contains(name)) {
+                if (isMethod || COMMANDS.contains(name) || isProtected(place)) {
                     found.put(place, entry.getValue());
                 } else {
                     collect(place, entry.getValue(), found);

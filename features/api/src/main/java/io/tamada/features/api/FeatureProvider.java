@@ -1,6 +1,7 @@
 package io.tamada.features.api;
 
 import io.tamada.command.StoreOptions;
+import io.tamada.platform.settings.SettingDefinition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -26,6 +27,12 @@ public interface FeatureProvider {
     /// Constructs the feature on its own thread while the agent starts. Another agent may still
     /// own the state directory, so files and processes must not be touched before [Feature#start].
     Feature create(FeatureContext context);
+
+    /// The feature's node settings and cluster settings. Every key begins with `tamada.`. Read a
+    /// value with `AgentSettings.values()` or `ClusterConfigCodec.values(config)`.
+    default List<SettingDefinition<?>> settings() {
+        return List.of();
+    }
 
     /// The feature's subcommands of `tamada`: classes that are annotated with picocli's `@Command`.
     default List<Class<?>> commands() {

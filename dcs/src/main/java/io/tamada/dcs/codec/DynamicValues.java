@@ -1,0 +1,141 @@
+package io.tamada.dcs.codec;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingType;
+import io.tamada.platform.settings.SettingValues;
+import io.tamada.platform.settings.SettingsSchema;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads settings from the JSON document of the dynamic configuration, according to their types.
+/// An invalid value is reported and then treated as absent. Like PostgreSQL and Patroni, this class
+/// accepts numbers that are written as text.
+final class DynamicValues implements SettingValues {
+
+    private final ObjectNode document;
+    private final Warnings warnings;
+
+    /// A section that is not an object is reported once, not for each of its settings.
+    private final Set<String> invalidSections = ConcurrentHashMap.newKeySet();
+
+    DynamicValues(ObjectNode document, Warnings warnings) {
+        this.document = document;
+        this.warnings = warnings;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Each case returns the Java type that its SettingType names.
+    public <T> @Nullable T find(SettingDefinition<T> setting) {
+        if (setting.scope() != SettingScope.CLUSTER) {
+            throw new IllegalArgumentException(setting.key() + " is not a cluster setting");
+        }
+        JsonNode node = node(setting);
+        if (node == null) {
+            return null;
+        }
+        SettingType<?> type = setting.type();
+        Object value = parse(type, node);
+        if (value == null) {
+            report(setting.key(), node, expected(type), shownDefault(setting));
+        }
+        return (T) value;
+    }
+
+    /// Returns the value as it is written, or null if the setting is absent or null.
+    @Nullable JsonNode node(SettingDefinition<?> setting) {
+        JsonNode node = section(setting.section()).get(setting.name());
+        return node == null || node.isNull() ? null : node;
+    }
+
+    /// Returns the object at a key, or a missing node if there is no object.
+    JsonNode section(String key) {
+        if (key.isEmpty()) {
+            return document;
+        }
+        JsonNode node = document;
+        String path = "";
+        for (String name : key.split("\\.", -1)) {
+            node = node.path(name);
+            path = SettingsSchema.key(path, name);
+            if (!node.isObject()) {
+                if (!node.isMissingNode() && !node.isNull() && invalidSections.add(path)) {
+                    report(path, node, "an object", "{}");
+                }
+                return MissingNode.getInstance();
+            }
+        }
+        return node;
+    }
+
+    /// Reports a value that is not used as it is written.
+    void report(String key, JsonNode found, String expected, String instead) {
+        warnings.wrong("config", key, Json.text(Secrets.hidden(found)), expected, instead);
+    }
+
+    private static @Nullable Object parse(SettingType<?> type, JsonNode node) {
+        return switch (type) {
+            case SettingType.BooleanType() -> Json.truth(node);
+            case SettingType.TextType(), SettingType.NameType() ->
+                    node.isContainerNode() ? null : node.asText();
+            case SettingType.TextListType() -> texts(node);
+            case SettingType.IntegerType integer -> integer.inRange(Json.whole(node));
+            case SettingType.DurationType duration -> duration.parse(node.asText());
+            case SettingType.SizeType size -> size.parse(node.asText());
+            case SettingType.ChoiceType<?> choice -> choice.parse(node.asText());
+        };
+    }
+
+    private static @Nullable List<String> texts(JsonNode node) {
+        List<String> texts = new ArrayList<>();
+        for (JsonNode item : node) {
+            if (!item.isTextual() && !item.isNumber()) {
+                return null;
+            }
+            texts.add(item.asText());
+        }
+        return node.isArray() ? List.copyOf(texts) : null;
+    }
+
+    private static String expected(SettingType<?> type) {
+        return switch (type) {
+            case SettingType.BooleanType() -> "true or false";
+            case SettingType.TextType(), SettingType.NameType() -> "a text";
+            case SettingType.TextListType() -> "a list of texts";
+            case SettingType.IntegerType(int minimum, int maximum) -> range(minimum, maximum);
+            case SettingType.DurationType(boolean allowsZero) ->
+                    allowsZero ? "a number of seconds" : "a number of seconds above zero";
+            case SettingType.SizeType _ -> "a number of bytes";
+            case SettingType.ChoiceType<?> choice -> "one of " + choice.words().keySet();
+        };
+    }
+
+    private static String range(int minimum, int maximum) {
+        if (maximum < Integer.MAX_VALUE) {
+            return "a whole number from " + minimum + " to " + maximum;
+        }
+        return switch (minimum) {
+            case 0 -> "a whole number";
+            case 1 -> "a whole number above zero";
+            default -> "a whole number of at least " + minimum;
+        };
+    }
+
+    private static String shownDefault(SettingDefinition<?> setting) {
+        return switch (setting.defaultValue()) {
+            case null -> "none";
+            case Duration time -> time.toSeconds() + " s";
+            case Object value ->
+                    setting.type() instanceof SettingType.ChoiceType<?> choice
+                            ? choice.word(value)
+                            : value.toString();
+        };
+    }
+}

@@ -1,0 +1,81 @@
+package io.tamada.platform.settings;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The declaration of one setting. A feature keeps its definitions in constants:
+///
+/// ```java
+/// static final SettingDefinition<Duration> INTERVAL =
+///         SettingDefinition.cluster("tamada.backup.interval", SettingType.DURATION)
+///                 .withDefault(Duration.ofDays(1))
+///                 .describedAs("Sets the time between two backups.");
+/// ```
+///
+/// `AgentSettings.values()` returns the values of node settings, and
+/// `ClusterConfigCodec.values(config)` returns those of cluster settings.
+///
+/// @param <T> the Java type of the value.
+/// @param key the path from the top of the document, with dots.
+/// @param defaultValue the value if the setting is absent or invalid; null if there is none.
+/// @param variables the environment variables that override the file.
+/// @param isProtected whether a change over REST requires a password or a client certificate.
+/// @param isSecret whether messages and reports must omit the value.
+/// @param description whole sentences in Markdown, for the reference page.
+public record SettingDefinition<T>(
+        SettingScope scope,
+        String key,
+        SettingType<T> type,
+        @Nullable T defaultValue,
+        SettingEffect effect,
+        List<String> variables,
+        boolean isProtected,
+        boolean isSecret,
+        String description) {
+
+    public SettingDefinition {
+        variables = List.copyOf(variables);
+        if (scope == SettingScope.CLUSTER && isSecret) {
+            throw new IllegalArgumentException(
+                    key
+                            + " is secret, so it must be a node setting: every member, including"
+                            + " one that runs Patroni, serves the dynamic configuration to anyone");
+        }
+        if (isSecret && !(type instanceof SettingType.TextType)) {
+            throw new IllegalArgumentException(key + " is secret, so its type must be TEXT");
+        }
+        if (scope == SettingScope.CLUSTER && !variables.isEmpty()) {
+            throw new IllegalArgumentException(
+                    key + " is a cluster setting, so it cannot have an environment variable");
+        }
+    }
+
+    /// Begins the declaration of a setting in a node's configuration file.
+    public static <T> SettingBuilder<T> node(String key, SettingType<T> type) {
+        return new SettingBuilder<>(SettingScope.NODE, key, type);
+    }
+
+    /// Begins the declaration of a setting in the dynamic configuration.
+    public static <T> SettingBuilder<T> cluster(String key, SettingType<T> type) {
+        return new SettingBuilder<>(SettingScope.CLUSTER, key, type);
+    }
+
+    /// Returns the last part of the key.
+    public String name() {
+        return key.substring(key.lastIndexOf('.') + 1);
+    }
+
+    /// Returns the key without its last part; it is empty at the top of the document.
+    public String section() {
+        return key.substring(0, Math.max(0, key.lastIndexOf('.')));
+    }
+
+    /// Returns the value that was read, or the default if that is null.
+    public T orDefault(@Nullable T value) {
+        T effective = value == null ? defaultValue : value;
+        if (effective == null) {
+            throw new IllegalStateException(key + " has no default; read it with find()");
+        }
+        return effective;
+    }
+}
