@@ -70,6 +70,7 @@
             <configuration>
               <includes>
                 <include>io/tamada/dcs/contract/**</include>
+                <include>io/tamada/dcs/etcd/**</include>
               </includes>
             </configuration>
           </execution>

@@ -17,6 +17,7 @@ public final class ClusterKeys {
     private static final String DEPARTED = "tamada/departed/";
     private static final String REMOVED = "tamada/removed/";
     private static final String NODES = "tamada/nodes/";
+    private static final String OPERATIONS = "tamada/operations/";
 
     /// A standby asks its server first: on an old position it would lose the race to everybody.
     private static final Duration UNTIL_SERVER_ANSWERS = Duration.ofMillis(15);
@@ -47,6 +48,14 @@ public final class ClusterKeys {
     /// Written with the events and always empty, so that the watch of the prefix hears of them.
     public final Bytes eventsChanged;
 
+    /// The prefix of the records of durable operations. It is outside the cluster's prefix, so the
+    /// HA loop does not read the records.
+    public final Bytes operationRecords;
+
+    /// The prefix of the locks and runners of durable operations. These small keys exist only while
+    /// an operation is active. They are below the cluster's prefix, so its watch reports them.
+    public final Bytes activeOperations;
+
     public ClusterKeys(String namespace, String scope) {
         prefix = ("/" + namespace + "/" + scope + "/").replaceAll("/+", "/");
         leader = key("leader");
@@ -64,7 +73,10 @@ public final class ClusterKeys {
         nodes = key(NODES);
         turn = key("tamada/turn");
         eventsChanged = key("tamada/events_changed");
-        events = Bytes.utf8(prefix.substring(0, prefix.length() - 1) + ".tamada-events");
+        activeOperations = key(OPERATIONS);
+        String sibling = prefix.substring(0, prefix.length() - 1);
+        events = Bytes.utf8(sibling + ".tamada-events");
+        operationRecords = Bytes.utf8(sibling + ".tamada-operations/");
     }
 
     public Bytes prefix() {
@@ -130,6 +142,7 @@ public final class ClusterKeys {
                     false;
             // Written all the time, and of no concern to who leads.
             case String node when node.startsWith(NODES) -> false;
+            case String operation when operation.startsWith(OPERATIONS) -> false;
             case String member when member.startsWith(MEMBERS) ->
                     // One's own record is news only when somebody has deleted it.
                     (!member.equals(MEMBERS + self) || after == null)

@@ -114,7 +114,7 @@ public final class PatroniControlStore implements ControlStore {
         return configuration.history(timeout);
     }
 
-    /// Removes everything that stands below the cluster's prefix, in as many steps as etcd takes.
+    /// Removes all keys of the cluster, in as many transactions as etcd requires.
     public synchronized WriteOutcome removeCluster(Duration timeout) {
         List<KeyValue> all =
                 switch (kv.range(keys.all(), timeout)) {
@@ -125,8 +125,18 @@ public final class PatroniControlStore implements ControlStore {
         if (all == null) {
             return new WriteOutcome.Unknown("etcd does not answer");
         }
-        // A user of etcd who may not touch it has never written it.
+        // An etcd user who may not access the keys outside the prefix has never written them.
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);
+        WriteOutcome outcome = delete(all, timeout);
+        if (outcome instanceof WriteOutcome.Done
+                && kv.range(new KeyRange.Prefix(keys.operationRecords), timeout)
+                        instanceof KvReply.Answered<RangeAnswer>(RangeAnswer records)) {
+            return delete(records.kvs(), timeout);
+        }
+        return outcome;
+    }
+
+    private WriteOutcome delete(List<KeyValue> all, Duration timeout) {
         WriteOutcome outcome = new WriteOutcome.Done();
         for (int i = 0; i < all.size() && outcome instanceof WriteOutcome.Done; i += MOST_KEYS) {
             List<Op> deletes = new ArrayList<>();

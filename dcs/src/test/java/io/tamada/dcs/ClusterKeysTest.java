@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.member.MemberName;
 import io.tamada.dcs.kv.Bytes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,15 @@ class ClusterKeysTest {
         assertThat(patience("members/b", null)).isZero();
         assertThat(patience("running", "master", "")).isZero();
         assertThat(patience("running", "replica", "streaming")).isZero();
+    }
+
+    @Test
+    void durableOperationsDoNotConcernTheLoop() {
+        Bytes lock = Bytes.utf8(keys.activeOperations.text() + "locks/servers");
+
+        assertThat(lock.startsWith(keys.prefix())).isTrue();
+        assertThat(keys.wakes(new MemberName("a"), lock, null, Bytes.utf8("0a1b2c3d"))).isFalse();
+        assertThat(keys.operationRecords.startsWith(keys.prefix())).isFalse();
     }
 
     @Test

@@ -24,6 +24,7 @@ class RemoveClusterTest {
                 server.ctl("put", "/service/a/members/n" + i, "{}");
             }
             server.ctl("put", "/service/a/config", "{}");
+            server.ctl("put", "/service/a.tamada-operations/0a1b2c3d", "{}");
             server.ctl("put", "/service/ab/config", "{}");
             var store = new PatroniControlStore(etcd.kv(), "service", "a");
 
