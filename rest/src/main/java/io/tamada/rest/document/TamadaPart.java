@@ -38,6 +38,9 @@ final class TamadaPart {
             json.writeNumberField("reached", status.position().value());
             json.writeEndObject();
         }
+        if (status != null && status.replayWaitsOnPurpose()) {
+            json.writeStringField("replay_wait", lowerCase(status.replayWait()));
+        }
         if (status != null
                 && status.inRecovery()
                 && snapshot != null
