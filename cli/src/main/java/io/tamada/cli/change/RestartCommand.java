@@ -2,6 +2,7 @@ package io.tamada.cli.change;
 
 import io.tamada.command.MemberApi;
 import io.tamada.command.Moment;
+import io.tamada.command.RestartOrder;
 import io.tamada.command.StoreOptions;
 import io.tamada.core.member.Member;
 import java.time.ZoneId;

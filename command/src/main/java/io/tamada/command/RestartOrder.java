@@ -1,4 +1,4 @@
-package io.tamada.cli.change;
+package io.tamada.command;
 
 import io.tamada.core.member.Member;
 import io.tamada.core.member.PendingRestart;
@@ -13,7 +13,7 @@ import java.util.Set;
 /// "Hot Standby", administrator's overview): what is raised has to be raised on the standbys first,
 /// and what is lowered on the primary. Otherwise the standbys come first, so that who may have to
 /// take over has been through it.
-final class RestartOrder {
+public final class RestartOrder {
 
     private static final Set<String> NOT_BELOW_THE_PRIMARY =
             Set.of(
@@ -25,7 +25,8 @@ final class RestartOrder {
 
     private RestartOrder() {}
 
-    static List<Member> of(List<Member> members) {
+    /// Whether such a parameter is being lowered on these members, and none is being raised.
+    public static boolean isLeaderFirst(List<Member> members) {
         boolean raises = false;
         boolean lowers = false;
         for (Member member : members) {
@@ -37,7 +38,11 @@ final class RestartOrder {
                 }
             }
         }
-        boolean leaderFirst = lowers && !raises;
+        return lowers && !raises;
+    }
+
+    public static List<Member> of(List<Member> members) {
+        boolean leaderFirst = isLeaderFirst(members);
         List<Member> ordered = new ArrayList<>(members);
         ordered.sort(
                 Comparator.comparing((Member m) -> m.role().isLeading() != leaderFirst)

@@ -1,4 +1,4 @@
-package io.tamada.cli.change;
+package io.tamada.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
