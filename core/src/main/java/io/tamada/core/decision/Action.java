@@ -12,22 +12,23 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.SortedMap;
 
-/// One step of a plan. A plan stops at its first step that fails; then the loop observes again.
+/// One step of a plan. A plan stops at the first step that fails, and the HA loop then observes the
+/// cluster again.
 public sealed interface Action {
 
-    /// Keeps our member key alive without a claim to leadership.
+    /// Keeps this member's key alive in the DCS without claiming the leader lock.
     record KeepSession() implements Action {}
 
-    /// Renews the leader lease; only a proven answer moves the deadline.
+    /// Renews the leader lease. Only a confirmed renewal extends the write deadline.
     record RenewLease() implements Action {}
 
-    /// Tries to win the vacant leader key.
+    /// Tries to acquire the free leader lock.
     record AcquireLease() implements Action {}
 
-    /// Takes back the leader key of an earlier life of this agent.
+    /// Takes over the leader key that a previous run of this agent acquired.
     record AdoptLease() implements Action {}
 
-    /// Gives the leader key away; only when the server is down or in recovery.
+    /// Releases the leader lock. This is allowed only while the server is down or in recovery.
     record ReleaseLease(String reason) implements Action {}
 
     record PublishMember(Member member) implements Action {}
@@ -38,47 +39,53 @@ public sealed interface Action {
 
     record AbandonInitialization() implements Action {}
 
-    /// Takes the turn of the one member that may replace its data.
+    /// Acquires the rebuild lock, which allows one member at a time to replace its data or to
+    /// restart in order to copy slots.
     record ClaimRebuild() implements Action {}
 
     record ReleaseRebuild() implements Action {}
 
-    /// Writes the first dynamic configuration, from the bootstrap settings.
+    /// Writes the initial dynamic configuration, which comes from the bootstrap settings.
     record CreateConfig() implements Action {}
 
-    /// Writes the `sync` key over the reading that this was decided on; a state without a leader
-    /// removes it.
+    /// Writes the `sync` key, provided that it has not changed since the read on which the decision
+    /// was based. A state without a leader deletes the key.
     record WriteSync(SyncState state) implements Action {}
 
     record WriteStatus(ClusterStatus status) implements Action {}
 
     record WriteHistory(TimelineHistory history) implements Action {}
 
-    /// Takes a number for the timeline that is about to begin, so that no other promotion uses it.
+    /// Reserves the number of the timeline that is about to begin, so that no other promotion uses
+    /// it.
     record ClaimTimeline(Timeline timeline) implements Action {}
 
-    /// Takes `pause` out of the dynamic configuration, and what was left word of with it.
+    /// Removes `pause` from the dynamic configuration, together with its reason and end time.
     record EndPause(PauseNote note) implements Action {}
 
-    /// Takes a request for another leader back, as it was seen.
+    /// Clears a switchover or failover request, provided that it has not changed since it was read.
     record ClearFailover(long seenRevision) implements Action {}
 
-    /// Names those whose consent keeps a leader that has lost the store.
+    /// Writes the `failsafe` key, which lists the members that must acknowledge a leader that
+    /// cannot reach the DCS.
     record WriteFailsafe(SortedMap<String, String> urls) implements Action {}
 
-    /// Asks the others to consent to our leading without a store; if all do, the deadline moves
-    /// as by a proven renewal. Does not fail the plan.
+    /// Asks the other members to acknowledge this leader while the DCS is unreachable. If all of
+    /// them do, the write deadline is extended as it is by a confirmed renewal. This step never
+    /// fails the plan.
     record AskFailsafe(FailsafeCall call, SortedMap<String, String> others) implements Action {}
 
-    /// Lets pooled clients wait for the stop that was planned at this instant.
+    /// Pauses the poolers, so that pooled clients wait during a planned stop.
     ///
+    /// @param occasion identifies this attempt by the instant at which it was due.
     /// @param abortTransactions whether the poolers stay paused even if transactions do not end.
     record PausePoolers(Monotonic occasion, boolean abortTransactions) implements Action {}
 
-    /// Something asked of the local instance.
+    /// Sends a command to the local PostgreSQL instance.
     record Instance(PostgresCommand command) implements Action {}
 
-    /// Ends the agent. A server that may be a primary under our lease is stopped in order before
-    /// that, and the lease given away; any other is left as it is at that moment.
+    /// Terminates the agent. If this member holds the lease and its server may be a primary, the
+    /// server is first shut down cleanly and the leader lock is released. Any other server is left
+    /// as it is.
     record Exit(int code, String reason) implements Action {}
 }

@@ -25,13 +25,15 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// There is no usable data here: create the cluster if nobody has, else copy the leader.
+/// The rules for a member that has no usable data. The member bootstraps the cluster if no other
+/// member has done so, and clones the leader otherwise.
 final class BootstrapRules {
 
-    /// After so many failures in a row it is the configuration that is wrong, not the moment.
+    /// This many consecutive failures indicate a configuration error rather than a transient
+    /// problem.
     private static final int INITDB_ATTEMPTS = 3;
 
-    /// Stands for the other cluster where the name of a member is expected.
+    /// Represents the remote cluster of a standby cluster wherever a member name is expected.
     static final MemberName REMOTE = new MemberName("standby_cluster");
 
     private BootstrapRules() {}
@@ -47,8 +49,9 @@ final class BootstrapRules {
         return giveUp(seen, RuleId.UNUSABLE_DIRECTORY, reason);
     }
 
-    /// A server whose files are gone or unreadable still writes for those who are connected to
-    /// it, and nobody would stop it once the agent has ended or has begun to clone.
+    /// Stops the server before anything else is done. A server whose files are missing or
+    /// unreadable still accepts writes from existing sessions, and nothing would stop it once the
+    /// agent has exited or has started to clone.
     private static Decision stopFirst(Observation seen, RuleId rule, String reason) {
         return new Decision(
                 rule,
@@ -67,7 +70,8 @@ final class BootstrapRules {
                         + " former cluster from etcd first (tamada remove)");
     }
 
-    /// Ends the agent, so that an operator looks at it; a leader gives the lease away first.
+    /// Terminates the agent so that an operator investigates. A leader releases the leader lock
+    /// first.
     private static Decision giveUp(Observation seen, RuleId rule, String reason) {
         List<Action> plan = new ArrayList<>();
         if (seen.lease() instanceof LeaderLease.Held && !seen.postgres().mayBePrimary()) {
@@ -104,8 +108,9 @@ final class BootstrapRules {
         };
     }
 
-    /// The members that do not say that they have no data: of the recorded cluster, or, in a store
-    /// that has gone back before there was one, those that have been seen there.
+    /// Returns the members that have not confirmed that they have no data. The members considered
+    /// are those of the recorded cluster. If the DCS lost its state before a cluster was recorded,
+    /// they are the members that were seen in the DCS.
     static SortedSet<String> silent(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
         SortedSet<String> silent = new TreeSet<>();
@@ -115,7 +120,7 @@ final class BootstrapRules {
         }
         silent.remove(seen.self().name().value());
         if (record != null && record.system() != null && record.leader() == null) {
-            // Who made that cluster was away for as long as this member saw it.
+            // This member never saw the member that created the cluster, so it has no name for it.
             silent.add("whoever has led it");
         }
         for (PeerReport peer : seen.peers()) {
@@ -143,7 +148,7 @@ final class BootstrapRules {
                             .formatted(String.join(", ", silent)));
         }
         if (seen.self().tags().neverLeads()) {
-            // As in Patroni: who creates the cluster leads it.
+            // As in Patroni, the member that creates the cluster becomes its leader.
             return waiting(
                     seen,
                     RuleId.BOOTSTRAP_AWAITED,
@@ -194,8 +199,9 @@ final class BootstrapRules {
                 Plans.AT_ONCE);
     }
 
-    /// Another member that has data, whether its server runs or not: where it comes while this one
-    /// creates a cluster, there has been one before, of which the store has lost all traces.
+    /// Returns another member that has data, whether or not its server is running, or null. If such
+    /// a member appears while this one bootstraps, a cluster existed before and the DCS has lost
+    /// every trace of it.
     static @Nullable Member otherWithData(Observation seen, ClusterView view) {
         return otherWithData(seen, view, _ -> true);
     }
@@ -235,7 +241,8 @@ final class BootstrapRules {
                 && isMaking(failed.kind())
                 && (failed.attempt() >= INITDB_ATTEMPTS
                         || !Plans.backOffLeft(seen, failed).isZero())) {
-            // Others may be luckier: the claim goes back while we pause or give up.
+            // Another member may succeed, so the claim is released while this member backs off or
+            // gives up.
             return new Decision(
                     RuleId.BOOTSTRAP_FAILED,
                     failed.reason(),
@@ -252,7 +259,8 @@ final class BootstrapRules {
                 Plans.loopWait(seen));
     }
 
-    /// What makes a first instance: initdb, or the copy of a server of another cluster.
+    /// Returns whether the operation creates the first instance of a cluster, either with initdb or
+    /// by cloning a server of the remote cluster.
     private static boolean isMaking(Operation.Kind kind) {
         return kind == Operation.Kind.INITDB || kind == Operation.Kind.CLONE;
     }
@@ -291,7 +299,8 @@ final class BootstrapRules {
         RemoteSource remote = seen.config().remote();
         Upstream followed = Upstream.of(remote);
         if (view.leader() == null && halfRewound && remote != null && followed != null) {
-            // It may have been the only one that could lead its site.
+            // This member may be the only one that can lead its standby cluster, so it does not
+            // wait for a leader.
             return StandbyClusterRules.rewind(seen, remote, followed);
         }
         if (view.leader() == null && seen.config().postgres().copiesWithoutLeader()) {
@@ -349,9 +358,10 @@ final class BootstrapRules {
                         new PostgresCommand.Clone(source.name(), at, slotOn));
     }
 
-    /// As in Patroni: a restore need not wait for somebody to lead. But what this member has
-    /// acknowledged, as a synchronous standby or to its own clients, is given up by an operator
-    /// only: it could be elected for it.
+    /// Creates a replica by a method that needs no leader, such as a restore from a backup. As in
+    /// Patroni, this does not wait for a leader. However, only an operator may discard commits that
+    /// this member has acknowledged as a synchronous standby or as the primary, because the member
+    /// could still be elected on the assumption that it has them.
     private static Decision copyWithoutLeader(Observation seen, ClusterView view) {
         boolean led = view.sync() != null && view.sync().isLeader(seen.self().name());
         if (seen.config().synchronous().isOn() && (led || CopyPlan.whyCounts(seen, view) != null)) {

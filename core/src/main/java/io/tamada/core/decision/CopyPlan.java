@@ -13,15 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// From whom a base backup is taken, and who may replace data by one: one member at a time, and
-/// only while the leader is a running primary at the end of the cluster's history. Its copy is the
-/// good one then; the member's own is kept aside until the new one streams.
+/// Decides from which member a base backup is taken, and when a member may replace its data with
+/// one.
+///
+/// Only one member at a time may do so, and only while the leader is a running primary on the
+/// latest timeline of the cluster, because the leader's data is then authoritative. The member's
+/// old data is kept until the new copy streams.
 final class CopyPlan {
 
     private CopyPlan() {}
 
-    /// A standby with the tag `clonefrom` spares the leader; after a failure it is the leader's
-    /// turn again.
+    /// Returns the member to clone from. A standby with the `clonefrom` tag takes the load off the
+    /// leader. After a failure, the attempts alternate between the leader and that standby.
     static Member source(Observation seen, ClusterView view, Member leader) {
         boolean leadersTurn =
                 seen.postgres().operation() instanceof Operation.Failed failed
@@ -30,7 +33,8 @@ final class CopyPlan {
         return leadersTurn ? leader : SourceChoice.ofBaseBackup(seen.self().name(), view, leader);
     }
 
-    /// Whom the copy will stream from, so that its slot is reserved there; null for nobody.
+    /// Returns the server from which the new copy will stream, so that a slot can be reserved
+    /// there. Returns null if the copy will not stream.
     static @Nullable Upstream slotOn(Observation seen, ClusterView view, Member leader) {
         MemberTags tags = seen.self().tags();
         return tags.noStream()
@@ -41,7 +45,8 @@ final class CopyPlan {
                                 .connUrl());
     }
 
-    /// Replaces the data of this member, whose server is down, when it is its turn.
+    /// Replaces the data of this member, whose server is down, as soon as the member can get the
+    /// rebuild lock.
     static Decision replace(
             Observation seen, ClusterView view, Member leader, RuleId rule, String because) {
         return replace(seen, view, leader, source(seen, view, leader), rule, because);
@@ -57,7 +62,7 @@ final class CopyPlan {
         if (seen.postgres().operation() instanceof Operation.Failed failed
                 && failed.kind() == Operation.Kind.CLONE
                 && !Plans.backOffLeft(seen, failed).isZero()) {
-            // Meanwhile it is another member's turn.
+            // Another member may take the rebuild lock while this one backs off.
             return told(
                     seen,
                     new Decision(
@@ -85,7 +90,8 @@ final class CopyPlan {
                                 source.name(), at, slotOn(seen, view, leader))));
     }
 
-    /// A copy that was ordered is no step of the way back.
+    /// Records the progress of the copy. A requested reinitialization is tracked as a request, not
+    /// as a rejoin stage.
     private static Decision told(Observation seen, Decision copy) {
         OrderProgress order = seen.orderProgress();
         return copy.rule() == RuleId.REINITIALIZES && order != null
@@ -94,8 +100,8 @@ final class CopyPlan {
                 : copy.rejoining(seen, RejoinStep.RECLONE);
     }
 
-    /// Takes the turn, then does the step. The session is kept first: a turn that is refused ends
-    /// the plan.
+    /// Acquires the rebuild lock and then runs the command. The session is kept alive first,
+    /// because the plan ends if the lock is refused.
     static Decision inTurn(Observation seen, RuleId rule, String because, PostgresCommand command) {
         List<Action> plan = new ArrayList<>(Plans.alive(seen));
         plan.add(new Action.ClaimRebuild());
@@ -103,9 +109,10 @@ final class CopyPlan {
         return new Decision(rule, because, plan, Plans.loopWait(seen));
     }
 
-    /// Waits while another member replaces its data, while the leader is not at the end of the
-    /// history that it has published, or while this member is listed as a synchronous standby; null
-    /// when nothing is in the way.
+    /// Returns a decision to wait, or null if the data may be replaced now. The member waits while
+    /// another member replaces its data, while the leader key may be stale, while the leader is not
+    /// on the latest timeline of the published history, or while this member is listed as a
+    /// synchronous standby.
     static @Nullable Decision waiting(Observation seen, ClusterView view) {
         MemberName other = view.rebuilding();
         if (other != null && !other.equals(seen.self().name())) {
@@ -123,7 +130,7 @@ final class CopyPlan {
             return waits(seen, "the leader's copy is not known to be whole");
         }
         String counts = whyCounts(seen, view);
-        // The turn tells the leader who is to be left out.
+        // The rebuild lock tells the leader which standby to remove from the `sync` key.
         return counts == null ? null : waits(seen, counts).planning(new Action.ClaimRebuild());
     }
 
@@ -132,10 +139,12 @@ final class CopyPlan {
                 .rejoining(seen, RejoinStep.RECLONE);
     }
 
-    /// Why a copy may not take the place of what this member has, or had: whoever is listed may be
-    /// elected for what it has acknowledged, and a copy may be older than that, as one from a
-    /// backup or from another standby is. Null when it is not listed. Only streaming brings a
-    /// member back on the list, and only when it has everything.
+    /// Returns why the data of this member must not be replaced yet, or null if the `sync` key does
+    /// not list the member.
+    ///
+    /// A listed member can be elected on the assumption that it has the commits that it
+    /// acknowledged. A copy from a backup or from another standby may lack those commits. A member
+    /// is listed again only after it has caught up by streaming.
     static @Nullable String whyCounts(Observation seen, ClusterView view) {
         boolean counts =
                 !seen.config().standbyCluster()

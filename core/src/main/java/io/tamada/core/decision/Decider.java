@@ -1,15 +1,17 @@
 package io.tamada.core.decision;
 
-/// The decision: one observation in, one rule, its plan and what it wants remembered out. Pure; the
-/// same observation gives the same decision.
+/// Makes the decision of one HA loop cycle. It takes an [Observation] and returns the matching
+/// rule, its plan, and the facts to remember. The function is pure: the same observation always
+/// gives the same decision.
 public final class Decider {
 
     private Decider() {}
 
     public static Decision decide(Observation seen) {
         Decision decision = byRule(seen);
-        // What is added whichever rule has spoken: what the slots want where the server goes on as
-        // it is; a closer look at a storage in trouble; and the turn to replace data given back.
+        // Three additions apply whichever rule matched. Slots are maintained if the server keeps
+        // running unchanged, failing storage is checked sooner, and the rebuild lock is released if
+        // it is no longer needed.
         decision = SlotRules.besides(seen, decision);
         decision = StorageRules.watchful(seen, decision);
         return RebuildTurn.settle(seen, decision);

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What to do, which rule says so, when to look again at the latest, and what to remember.
+/// The result of one HA loop cycle: the rule that matched, the steps to run, the longest time until
+/// the next cycle, and the facts to remember.
 ///
-/// @param because the facts that made the rule match, for people; empty when the rule says it
-///     all.
-/// @param usual whether the server goes on as it is, so that its slots are looked after as well.
+/// @param because the facts that made the rule match, as text for operators; empty if the rule's
+///     own message is sufficient.
+/// @param usual whether the server keeps running unchanged, in which case its slots are also
+///     maintained.
 @RecordBuilder
 public record Decision(
         RuleId rule,
@@ -42,7 +44,8 @@ public record Decision(
         return withRemember(all);
     }
 
-    /// With the note that this member has come to `step` on its way back; null for none.
+    /// Returns this decision with a note that the member has reached the given rejoin stage. A null
+    /// `step` adds no note.
     Decision rejoining(Observation seen, @Nullable RejoinStep step) {
         return step == null
                 ? this

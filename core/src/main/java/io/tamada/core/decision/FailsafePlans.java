@@ -12,19 +12,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The pieces of plans that keep a leader without a store.
+/// Builds the plan steps of failsafe mode, which keeps a leader running while the DCS is
+/// unreachable.
 final class FailsafePlans {
 
     private FailsafePlans() {}
 
-    /// Whether the others' consent can keep this primary.
+    /// Returns whether failsafe acknowledgements from the other members can keep this primary
+    /// running.
     static boolean isPossible(Observation seen) {
         return seen.config().failsafeMode()
                 && !seen.knowledge().voters().isEmpty()
                 && seen.postgres().mayBePrimary();
     }
 
-    /// The next round of asking, or null while the last proof is fresh.
+    /// Returns the next round of failsafe requests. Returns null if failsafe mode does not apply,
+    /// or if the last confirmed renewal or round is still recent.
     static @Nullable Action round(Observation seen) {
         Monotonic since = seen.knowledge().leaderSince();
         boolean due = since == null || Plans.passed(seen, since, Part.half(Plans.loopWait(seen)));
@@ -55,9 +58,10 @@ final class FailsafePlans {
         return slots;
     }
 
-    /// Slots go on being moved along while the store is away: those of a standby by what its
-    /// leader says with each question, and those that a leader keeps for members which stream
-    /// from elsewhere by what they answer.
+    /// Returns the steps that keep advancing slots while the DCS is unreachable. A standby uses the
+    /// positions that its leader sends with each failsafe request. The leader uses the positions in
+    /// the responses to advance the slots that it keeps for members that stream from another
+    /// server.
     static List<Action> slotsMoved(Observation seen) {
         ServerStatus status = seen.postgres().status();
         if (status == null || seen.knowledge().slots().isEmpty()) {
@@ -70,7 +74,7 @@ final class FailsafePlans {
                 : List.of(Plans.instance(new PostgresCommand.AdvanceSlots(advances)));
     }
 
-    /// What the leader writes to the `failsafe` key; null when it is as it should be.
+    /// Returns the leader's update of the `failsafe` key, or null if the key is up to date.
     static @Nullable Action keyToWrite(Observation seen) {
         var view = seen.view();
         if (view == null) {

@@ -11,24 +11,28 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A leader whose server is down makes way for a standby as fast as it can.
+/// The rules by which a leader whose server is down lets a standby take over as quickly as
+/// possible.
 final class HandOverRules {
 
-    /// A race among members that answer is over long before.
+    /// A leader race among responsive members ends well within this time.
     private static final Duration HEAD_START = Duration.ofSeconds(1);
 
-    /// A store that takes no writes must not keep the server down for longer.
+    /// Limits how long the server stays down while the release fails, for example because the DCS
+    /// rejects writes.
     private static final Duration RELEASE_PATIENCE = Duration.ofSeconds(1);
 
     private HandOverRules() {}
 
-    /// The server has died, and no process of it is left. Synchronous standbys have every
-    /// acknowledged commit, and a promotion takes less than a crash recovery.
+    /// Releases the leader lock after the server has crashed and none of its processes remain. The
+    /// synchronous standbys have every acknowledged commit, and a promotion is faster than crash
+    /// recovery.
     ///
-    /// @return null where the server is to start in place.
+    /// @return null if the server is to be restarted in place.
     static @Nullable Decision serverDied(Observation seen, ClusterView view) {
         boolean died = seen.postgres().hasDied() && seen.orderProgress() == null;
-        // Their records may be a ttl old.
+        // Member records can be up to one `ttl` old, so only members that have just responded are
+        // considered.
         List<MemberName> answering =
                 seen.peers().stream()
                         .filter(SwitchoverCheck::isReady)
@@ -52,10 +56,10 @@ final class HandOverRules {
                         Plans.AT_ONCE);
     }
 
-    /// The others wait for a former leader whose server starts, until it can say as what. So it
-    /// stays down for a moment.
+    /// Keeps the server of a former leader down for a moment. If it started now, the other members
+    /// would wait until it could report whether it is a primary or a standby.
     ///
-    /// @return null where it is to start.
+    /// @return null if the server is to be started.
     static @Nullable Decision othersFirst(Observation seen, ClusterView view) {
         ClusterRecord record = seen.knowledge().record();
         Monotonic since = seen.memory().leaderlessSince();

@@ -10,16 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader writes to the `history` key: the ancestry that its server knows, with what
-/// people have added to the entries that are in the store already.
+/// Computes what the leader writes to the `history` key. The result is the timeline history of its
+/// server, merged with the details that the existing entries in the DCS already carry.
 final class HistoryRecord {
 
-    /// A promotion that died half-way takes a number and leaves nothing else.
+    /// The reason that is recorded for a skipped timeline. An interrupted promotion uses up a
+    /// timeline number and leaves no other trace.
     private static final String SKIPPED = "no promotion to this timeline was completed";
 
     private HistoryRecord() {}
 
-    /// Null when the store is up to date, or the cluster is not in it yet.
+    /// Returns the history to write, or null if the DCS is up to date or the cluster is not
+    /// initialized yet.
     static @Nullable TimelineHistory toWrite(Observation seen) {
         ClusterView view = seen.view();
         ServerStatus status = seen.postgres().status();
@@ -59,12 +61,13 @@ final class HistoryRecord {
         return changed ? new TimelineHistory(merged) : null;
     }
 
-    /// The history up to the given timeline, without gaps; null while its file was not read yet.
+    /// Returns the history up to the given timeline without gaps, or null if the history file has
+    /// not been read yet.
     ///
-    /// Readers take the cluster's timeline to be the last entry's plus one. PostgreSQL skips a
-    /// number when a promotion has died after it took one, and every member that is down would
-    /// wait for ever for a history that leads to the leader's timeline. A skipped timeline is
-    /// written as one that ended where it began.
+    /// Readers assume that the cluster's timeline is that of the last entry plus one. PostgreSQL
+    /// skips a number if a promotion was interrupted after it had taken that number. Every stopped
+    /// member would then wait forever for a history that reaches the leader's timeline. A skipped
+    /// timeline is therefore written as one that ended where it began.
     static @Nullable List<TimelineHistory.Entry> complete(
             TimelineHistory history, Timeline timeline) {
         if (timeline.equals(Timeline.FIRST)) {

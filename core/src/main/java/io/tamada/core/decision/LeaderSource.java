@@ -13,11 +13,12 @@ import io.tamada.core.wal.TimelineHistory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader, another member, as a source of data: `upstream` and `timeline` are null until it
-/// says that it is a running primary.
+/// Describes the leader as a source of data for this member. Both `upstream` and `timeline` are
+/// null until the leader reports that it is a running primary.
 ///
-/// @param history that of the store, or what the leader's server has said of it.
-/// @param told whether it was the server that has said it.
+/// @param history the timeline history from the DCS, or the history that the leader's server
+///     reported.
+/// @param told whether the history came from the leader's server.
 record LeaderSource(
         String name,
         @Nullable Member member,
@@ -29,8 +30,9 @@ record LeaderSource(
 
     static LeaderSource of(Observation seen, Situation.Following following) {
         Member member = following.view().leaderMember();
-        // Before the cluster has a system identifier nobody knows whether the leader's data and
-        // ours belong together; to rewind or wipe on its word could destroy another cluster's.
+        // Until the cluster has a system identifier, it is unknown whether the leader's data and
+        // the local data belong to the same cluster. A rewind or re-clone could then destroy the
+        // data of another cluster.
         boolean ready =
                 following.view().initialization() instanceof Initialization.Done
                         && member != null
@@ -50,8 +52,8 @@ record LeaderSource(
                 following.view());
     }
 
-    /// What the leader's server has said of the timeline that its record names; null when it was
-    /// not asked, or has said something else.
+    /// Returns the history that the leader's server reported for the timeline in its member record.
+    /// Returns null if the server was not queried, or if it reported another timeline.
     private static @Nullable TimelineHistory told(
             Observation seen, @Nullable Upstream upstream, @Nullable Timeline timeline) {
         RecoveryProgress.Told told = seen.postgres().recoveryProgress().leader();
@@ -66,17 +68,18 @@ record LeaderSource(
         return complete == null ? null : new TimelineHistory(complete);
     }
 
-    /// The heartbeat with the question whose answer tells whether our data lie on the leader's
-    /// line, where the store does not: its history is not written yet, or no longer goes back so
-    /// far.
+    /// Returns the heartbeat plan with a query for the leader's timeline history. The response
+    /// shows whether the local data has diverged in cases where the DCS cannot, because the
+    /// `history` key is not written yet or no longer reaches back far enough.
     List<Action> asked(Observation seen) {
         return told || upstream == null
                 ? Plans.alive(seen)
                 : Plans.alive(seen, Plans.instance(new PostgresCommand.AskTimeline(upstream)));
     }
 
-    /// Whether its server answers, and nothing that this agent understands: libpq may know a way to
-    /// log in that the driver does not.
+    /// Returns whether the leader's server responds but gives this agent no usable timeline.
+    /// Streaming may still work, because libpq may support an authentication method that the
+    /// agent's driver does not.
     boolean isMute(Observation seen) {
         RecoveryProgress.Told answer = seen.postgres().recoveryProgress().leader();
         return answer != null
@@ -85,8 +88,8 @@ record LeaderSource(
                 && answer.answer().timeline() == null;
     }
 
-    /// Whom we stream from: the leader, or the member that the tag `replicatefrom` names; nobody
-    /// where the tag `nostream` says so.
+    /// Returns the member to stream from, which is the leader unless the `replicatefrom` tag names
+    /// another member. With the `nostream` tag, the target has no upstream.
     Target target(Observation seen) {
         if (seen.self().tags().noStream()) {
             return new Target(name, null);
@@ -102,7 +105,9 @@ record LeaderSource(
                 : new Target(source.name().value(), Upstream.ofConnUrl(source.connUrl()));
     }
 
-    /// @param upstream null for a member that does not stream.
+    /// The member that this standby follows.
+    ///
+    /// @param upstream the server to connect to; null if this member does not stream.
     record Target(String name, @Nullable Upstream upstream) {
 
         RuleId pointing(LeaderSource leader) {

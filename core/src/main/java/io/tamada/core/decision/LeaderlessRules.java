@@ -25,12 +25,12 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// There is no leader: whoever may lead tries to take the lease at once; the others wait for the
-/// winner.
+/// The rules for a cluster without a leader. Every eligible member tries to acquire the leader lock
+/// at once, and the other members wait for the winner.
 final class LeaderlessRules {
 
-    /// How often those who may not lead look again; the store's watch wakes them when it is
-    /// decided.
+    /// The polling interval of members that are not eligible. The DCS watch wakes them earlier when
+    /// the race is decided.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
     private static final String REPAIRS_FIRST = "a primary that still runs may repair it first";
@@ -49,7 +49,8 @@ final class LeaderlessRules {
                 && seen.holdsInitialization()
                 && running != null
                 && running.inRecovery()) {
-            // A claim whose answer was lost, and that has come true late: the others wait for it.
+            // The response to an earlier claim was lost, and the claim took effect late. It is
+            // released because the other members are waiting for it.
             return new Decision(
                     RuleId.BOOTSTRAP_FAILED,
                     "this member has data already",
@@ -72,8 +73,8 @@ final class LeaderlessRules {
                     ? OperationRules.formerStartStalled(seen)
                     : waiting(seen, RuleId.RACE_SERVER_NOT_READY, "");
         }
-        // A postmaster that hangs, or one that is about to come up as a primary: its sessions may
-        // write, and whoever takes the lease now will promote.
+        // The postmaster is hung, or is about to start as a primary. Its sessions may write, while
+        // the member that acquires the leader lock now will promote its own server.
         return new Decision(
                 RuleId.RACE_SERVER_NOT_READY,
                 "it may be a primary and holds no lease: stopping it",
@@ -101,9 +102,11 @@ final class LeaderlessRules {
                 : Plans.stop(seen, RuleId.RACE_OUTDATED_PRIMARY, whyNot);
     }
 
-    /// A store that has gone back may know neither of a later timeline nor of its promises. A
-    /// primary that was away may not either, but whoever has followed a later leader has its
-    /// timeline.
+    /// Returns why a running primary must not acquire the free leader lock, or null if it may.
+    ///
+    /// A stale DCS may know neither a later timeline nor the synchronous state that belonged to it.
+    /// A primary that was disconnected may not know them either. However, any member that followed
+    /// a later leader is on that leader's timeline.
     static @Nullable String whyPrimaryMayNotContinue(
             Observation seen, ClusterView view, ServerStatus status) {
         if (seen.knowledge().doubt().since() != null) {
@@ -121,7 +124,7 @@ final class LeaderlessRules {
                     return why;
                 }
             }
-            // A member that cannot be asked may still have published where it is.
+            // An unreachable member may still have published its timeline.
             for (Member member : view.members()) {
                 String why = whyLeftBehind(status, member.name(), member.timeline());
                 if (why != null) {
@@ -148,7 +151,8 @@ final class LeaderlessRules {
         }
         String waits = status.whyReplayWaits();
         if (waits != null) {
-            // With what it has it could not be promoted either.
+            // Replay is paused until a restart applies a higher parameter value. In this state, the
+            // server could not be promoted either.
             return Plans.stop(seen, RuleId.START_WITHOUT_LEADER, waits + ": stopping it first");
         }
         String consented = whyConsented(seen);
@@ -171,7 +175,8 @@ final class LeaderlessRules {
                 : waiting(seen, RuleId.RACE_NOT_OURS, whyNot);
     }
 
-    /// Where this member's word stands in the way of a race.
+    /// Returns why a failsafe acknowledgement keeps this member out of the leader race, or null if
+    /// none does.
     static @Nullable String whyConsented(Observation seen) {
         Promise promise = seen.knowledge().promise();
         if (promise != null) {
@@ -183,7 +188,8 @@ final class LeaderlessRules {
                 : null;
     }
 
-    /// What holds a member back that was asked for by name, too.
+    /// Returns why this member is not eligible even if a request names it as the candidate, or null
+    /// if there is no such reason.
     static @Nullable String whyUnfit(Observation seen, ClusterView view) {
         Monotonic barred = seen.memory().raceBarredUntil();
         if (barred != null && seen.now().isBefore(barred)) {
@@ -199,11 +205,15 @@ final class LeaderlessRules {
                 : running;
     }
 
-    /// A leader's record and its key lie on one lease, and run out together; and who releases the
-    /// key says that its server is down. A record without the key, of one whose server may be a
-    /// primary, means that somebody has deleted the key by hand: that primary may write until its
-    /// deadline, which is at most a ttl away, or takes the key back before. Once it has said itself
-    /// that it is none, nobody waits for it. A Patroni may give the key away before it says so.
+    /// Returns why another member may still be running as a primary, or null if none can be.
+    ///
+    /// A leader's member record and the leader key share one lease and expire together, and a
+    /// leader that releases the key reports first that its server is down. If the key is missing
+    /// while the record shows a possible primary, the key was therefore deleted manually. That
+    /// primary may write until its deadline, which is at most one `ttl` away, or it may acquire the
+    /// key again before then. The wait ends as soon as the member itself reports that it is not a
+    /// primary. The check does not apply to Patroni agents, which may release the key before they
+    /// update their record.
     private static @Nullable String whyPrimaryMayRun(Observation seen, ClusterView view) {
         Monotonic since = seen.memory().leaderlessSince();
         ClusterRecord record = seen.knowledge().record();
@@ -212,7 +222,8 @@ final class LeaderlessRules {
                 && Plans.passed(seen, since, record == null ? ttl : record.longerTtl(ttl))) {
             return null;
         }
-        // Somebody has set out to lead, of whom this member need not have heard.
+        // A claimed timeline shows that some member has started a promotion, and this member may
+        // not have seen it as the leader.
         Timeline claimed = view.claimedTimeline();
         boolean isBegun = claimed != null && claimed.isAfter(view.history().current());
         for (Member member : view.members()) {
@@ -228,8 +239,11 @@ final class LeaderlessRules {
         return null;
     }
 
-    /// @param led whether it may have been the last leader: what starts or stops there is not in
-    ///     its record, nor what it was promoted to since it wrote it.
+    /// Returns whether a member's record leaves open that its server runs as a primary.
+    ///
+    /// @param led whether the member may have been the last leader. Its record shows neither the
+    ///     role of a server that is starting or stopping, nor a promotion since the record was
+    ///     written.
     private static boolean mayRunAsPrimary(Member member, boolean led) {
         return switch (member.state()) {
             case RUNNING ->
@@ -240,7 +254,8 @@ final class LeaderlessRules {
         };
     }
 
-    /// Null when it has not answered.
+    /// Returns whether the member reported that it runs as a primary, or null if it did not
+    /// respond.
     private static @Nullable Boolean saysItIsPrimary(Observation seen, MemberName name) {
         for (PeerReport peer : seen.peers()) {
             if (peer instanceof PeerReport.Answered answered && answered.name().equals(name)) {
@@ -250,9 +265,11 @@ final class LeaderlessRules {
         return null;
     }
 
-    /// A store that was wiped or restored proves nothing about who may lead; a primary that still
-    /// runs may repair it first, and after that a majority of those who were recorded must be there
-    /// to be compared.
+    /// Returns why a stale DCS keeps this member out of the leader race, or null if it does not.
+    ///
+    /// A DCS that was wiped or restored proves nothing about which member is eligible. A primary
+    /// that is still running gets time to repair the DCS first. After that, a majority of the
+    /// recorded members must be reachable so that their positions can be compared.
     private static @Nullable String whyDoubted(
             Observation seen, ClusterView view, ServerStatus status) {
         ClusterRecord record = seen.knowledge().record();
@@ -288,8 +305,9 @@ final class LeaderlessRules {
                         + " key";
     }
 
-    /// Before a ttl has passed since the doubt began a primary may be writing that the store does
-    /// not show. Null when it is late enough, or when there is no doubt.
+    /// Returns a reason to wait until one `ttl` has passed since the DCS was found to be stale.
+    /// During that time, a primary that the DCS does not show may still be writing. Returns null
+    /// after that time, or if the DCS is not stale.
     static @Nullable String whyTooEarly(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
         Monotonic since = seen.knowledge().doubt().since();
@@ -319,8 +337,9 @@ final class LeaderlessRules {
         long lackedBytes = situation.view().status().optime().bytesSince(status.position());
         boolean justStarted = !Plans.passed(seen, memory.startedAt(), seen.timing().ttl());
         if (lackedBytes > 0 && justStarted) {
-            // After all were stopped, the first one up would win within maximum_lag_on_failover,
-            // and give up what the last leader wrote when the others were down already.
+            // After a shutdown of the whole cluster, the first member to start would win if it is
+            // within `maximum_lag_on_failover`. That would discard what the last leader wrote after
+            // the other members had stopped.
             return "it has just started and lacks %d bytes of what the last leader wrote; whoever has"
                             .formatted(lackedBytes)
                     + " them may be starting too";
@@ -348,7 +367,8 @@ final class LeaderlessRules {
         }
         boolean isNew = situation.view().initialization() instanceof Initialization.Absent;
         boolean isBackup = data.becomesPrimary();
-        // Who leads a standby cluster is not promoted, so that a standby may begin one.
+        // The leader of a standby cluster is not promoted, so a standby may bootstrap such a
+        // cluster.
         boolean isFirst = data.wasPrimaryHere() || seen.config().remote() != null;
         if (isNew && (isBackup || (isFirst && !data.knownHere()))) {
             String others = isBackup ? whyOthersCount(seen, situation.view()) : null;
@@ -363,7 +383,8 @@ final class LeaderlessRules {
                     : waiting(seen, RuleId.RACE_NOT_OURS, whyNot);
         }
         if (isBackup && data.backup() == Backup.TO_TARGET && seen.config().remote() == null) {
-            // As a standby it would go on beyond that point, and with it the cluster.
+            // As a standby, the server would replay past the recovery target, and the cluster would
+            // continue from there.
             return waiting(
                     seen,
                     RuleId.RACE_NOT_OURS,
@@ -391,8 +412,9 @@ final class LeaderlessRules {
                 Plans.shorter(Plans.loopWait(seen), LOOK_AGAIN));
     }
 
-    /// A backup may be older than what other members have. It begins the cluster where an operator
-    /// has removed the former one, or where nobody has anything else; null then.
+    /// Returns why a restored backup must not bootstrap the cluster: it may be older than the data
+    /// of other members. Returns null if no other member has data, or if no member with data is
+    /// running and an operator has removed the former cluster.
     private static @Nullable String whyOthersCount(Observation seen, ClusterView view) {
         Member running = BootstrapRules.runningWithData(seen, view);
         if (running != null) {

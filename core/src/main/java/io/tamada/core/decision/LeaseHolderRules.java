@@ -28,21 +28,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// We hold the lease. Every plan begins with renewing it; only then comes what a leader may do.
+/// The rules for the member that holds the leader lock. While the member intends to remain the
+/// leader, each plan renews the lease before it does anything that only a leader may do.
 final class LeaseHolderRules {
 
-    /// A promotion that has failed so often here will not succeed; somebody else should lead.
+    /// A promotion that has failed this many times is not expected to succeed, so another member
+    /// should become the leader.
     private static final int PROMOTE_ATTEMPTS = 3;
 
-    /// Patroni hands over after the first; one more is a matter of seconds and saves a failover
-    /// where something was in the way for a moment.
+    /// Patroni steps down after the first failed start. A second attempt takes only seconds, and it
+    /// avoids a failover if the problem was transient.
     private static final int START_ATTEMPTS = 2;
 
-    /// A store that has gone back has lost the claims of those who are away now. So many
-    /// promotions of which nobody here has heard have left no one's number to be used twice.
+    /// The number of timeline numbers to skip while the DCS is stale. Such a DCS has lost the
+    /// timeline claims of members that are now unreachable. The gap prevents the reuse of a number,
+    /// provided that fewer than this many promotions are unknown to this member.
     private static final int UNKNOWN_PROMOTIONS = 10;
 
-    /// Whether the roles that the cluster needs are there.
+    /// Whether the database roles that the cluster needs exist already or still have to be created.
     enum Roles {
         PROVIDED,
         WANTED
@@ -73,8 +76,9 @@ final class LeaseHolderRules {
         return shut == null ? byServer(seen, leading) : whileShut(seen, leading, shut);
     }
 
-    /// Nobody new gets in, those who are in go on: the postmaster hangs, and hears of no orderly
-    /// stop. Where nobody can take over, the server comes back in place.
+    /// Handles a primary that serves its existing sessions but accepts no new connections. Its
+    /// postmaster is hung and would not react to a clean shutdown, so it is stopped in immediate
+    /// mode after one `ttl`. If no member can take over, the server is then restarted in place.
     private static Decision whileShut(
             Observation seen, Situation.Leading leading, Monotonic since) {
         Duration left = seen.timing().ttl().minus(since.until(seen.now()));
@@ -87,7 +91,7 @@ final class LeaseHolderRules {
                 "for %d s, and it is not full".formatted(since.until(seen.now()).toSeconds()));
     }
 
-    /// Ends the server at once, so that somebody else can lead.
+    /// Stops the server in immediate mode so that another member can become the leader.
     static Decision makesRoom(Observation seen, RuleId rule, String because) {
         return new Decision(
                         rule,
@@ -112,8 +116,9 @@ final class LeaseHolderRules {
         };
     }
 
-    /// The store still shows our key, but renewing it has not been proven in time. One attempt at
-    /// least was made since the deadline began to press.
+    /// Returns whether the primary must be stopped because no renewal was confirmed in time,
+    /// although the DCS still shows this member's leader key. At least one renewal must have been
+    /// attempted without confirmation.
     static boolean isTooLate(Observation seen, Monotonic mayWriteUntil) {
         return seen.postgres().mayBePrimary()
                 && seen.writes().unprovenRenewals() > 0
@@ -130,7 +135,8 @@ final class LeaseHolderRules {
                 Plans.SOON);
     }
 
-    /// The operator wants no primary here that nothing outside the agent would end.
+    /// Steps down because required fencing is unavailable. The operator has configured that no
+    /// primary may run here unless something outside the agent can fence it.
     private static Decision stepDown(Observation seen) {
         String missing = seen.fencing().whyMayNotLead();
         String because = missing == null ? "" : missing;
@@ -143,8 +149,8 @@ final class LeaseHolderRules {
                         Plans.AT_ONCE);
     }
 
-    /// The leader key names us, but this process did not win it: it is left from before a restart
-    /// of the agent, unless a stranger uses our name.
+    /// Handles a leader key that names this member but that this process did not acquire. The key
+    /// is left from a previous run of the agent, unless another agent uses the same member name.
     static Decision formerLife(Observation seen, ClusterView view) {
         Member own = view.member(seen.self().name());
         boolean ours =
@@ -162,12 +168,12 @@ final class LeaseHolderRules {
         boolean led = record != null && seen.self().name().equals(record.leader());
         String consented = LeaderlessRules.whyConsented(seen);
         if (consented != null && !led && !seen.postgres().mayBePrimary()) {
-            // A primary cannot have consented to another; a standby can, after it has asked for
-            // the key and before it got it.
+            // A primary cannot have acknowledged another leader in failsafe mode. A standby can
+            // have done so between requesting the leader key and obtaining it.
             return new Decision(RuleId.RACE_CONSENTED, consented, List.of(), Plans.loopWait(seen));
         }
         if (seen.knowledge().doubt().isLeaderStale(view)) {
-            // Nobody renews it, and it runs out.
+            // The stale key is not renewed, so it expires.
             return new Decision(
                     RuleId.LEADER_KEY_DOUBTED,
                     storeIsAt(view),
@@ -183,8 +189,8 @@ final class LeaseHolderRules {
                 Plans.AT_ONCE);
     }
 
-    /// Whether the store has gone back to a key of ours that we had lost: others may have led
-    /// since.
+    /// Returns whether a restored DCS shows a leader key that this member had already lost. Other
+    /// members may have been the leader since then.
     static boolean isDisowned(Observation seen) {
         ClusterView view = seen.view();
         return view != null
@@ -219,7 +225,8 @@ final class LeaseHolderRules {
             Observation seen, ClusterView view, DataDirectory.Ready data, ServerStatus status) {
         boolean lives = isRecorded(seen, data);
         if (view.initialization() instanceof Initialization.InProgress && !lives) {
-            // It is to come up as what initdb has made, a primary, and behind the gate.
+            // The new instance has to start as the primary that initdb created, with client
+            // connections blocked.
             return Plans.stop(seen, RuleId.BOOTSTRAP_START, "it runs as a standby: stopping it");
         }
         if (data.becomesPrimary()) {
@@ -230,21 +237,24 @@ final class LeaseHolderRules {
                 && kind == Operation.Kind.PROMOTE
                 && (!isReplaying(status)
                         || (n >= PROMOTE_ATTEMPTS && canAnyoneTakeOver(seen, view)))) {
-            // What was asked of the server may still come true, so it ends before anybody else may
-            // lead; where nobody can, a new start may do what another request would not.
+            // The requested promotion may still take effect, so the server is stopped before
+            // another member can become the leader. If no member can take over, a restart may
+            // succeed where another promotion request would not.
             return makesRoom(seen, RuleId.LEADER_CANNOT_PROMOTE, reason + "; stopping the server");
         }
         if (seen.postgres().operation()
                         instanceof Operation.Failed(Operation.Kind kind, var at, String reason, _)
                 && kind == Operation.Kind.PRE_PROMOTE
                 && !Plans.passed(seen, at, seen.timing().ttl())) {
-            // As in Patroni, and whether or not anybody else is there.
+            // As in Patroni, the leader lock is released whether or not another member can take
+            // over.
             return SynchronousRules.afterVeto(seen, view, status, reason);
         }
         if (seen.postgres().operation() instanceof Operation.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
-                // Each failure wakes the loop; without a pause they would chase each other.
+                // Each failure wakes the HA loop, so the attempts would repeat in a tight loop
+                // without a back-off.
                 return new Decision(
                         RuleId.LEADER_PROMOTES,
                         "the last attempt failed: " + failed.reason(),
@@ -253,8 +263,9 @@ final class LeaseHolderRules {
             }
         }
         Timeline next = nextTimeline(seen.self().name(), view, seen.knowledge(), status);
-        // The key of a cluster that lives has been deleted: before it is there again another member
-        // could begin a cluster of its own, and what is acknowledged from now on would be gone.
+        // If the `initialize` key of an existing cluster was deleted, it is restored first.
+        // Otherwise another member could bootstrap a new cluster, and the commits that are
+        // acknowledged from now on would be lost.
         List<Action> before =
                 view.initialization() instanceof Initialization.Done
                         ? List.of()
@@ -274,8 +285,8 @@ final class LeaseHolderRules {
                 Plans.loopWait(seen));
     }
 
-    /// A backup that an earlier life of this agent has started: a promotion would leave out what
-    /// the archive still has.
+    /// Waits for the recovery of a backup that a previous run of this agent started. A promotion
+    /// would skip the WAL that is still in the archive.
     private static Decision recovers(Observation seen, ServerStatus status) {
         String waits = status.whyReplayWaits();
         return waits == null
@@ -287,16 +298,19 @@ final class LeaseHolderRules {
                 : Plans.stop(seen, RuleId.BOOTSTRAP_START, waits + ": stopping it first");
     }
 
-    /// Whether a promotion may have WAL left to replay first; what an archive has is not known.
+    /// Returns whether a promotion may have to replay more WAL first. How much WAL an archive holds
+    /// is unknown.
     private static boolean isReplaying(ServerStatus status) {
         return status.received() == null
                 || status.replayed() == null
                 || status.replayed().isBefore(status.received());
     }
 
-    /// A number that no promotion has ever used. PostgreSQL looks at its own history files only;
-    /// a primary that ended before anybody streamed from it has left none, and from two timelines
-    /// of one number nothing in PostgreSQL could tell which is which.
+    /// Returns a timeline number that no promotion has used before.
+    ///
+    /// PostgreSQL consults only its own history files. A primary that stopped before any standby
+    /// streamed from it has left no such file on the other members, and PostgreSQL cannot
+    /// distinguish two timelines that have the same number.
     private static Timeline nextTimeline(
             MemberName self, ClusterView view, LocalKnowledge knowledge, ServerStatus status) {
         Timeline newest = status.timeline();
@@ -321,8 +335,8 @@ final class LeaseHolderRules {
         return new Timeline(newest.id() + step(self, knowledge));
     }
 
-    /// In a doubted store a number of its own for each member: two may begin from the same
-    /// knowledge.
+    /// Returns the increment of the timeline number. While the DCS is stale, each member uses a
+    /// different increment, because two members may promote on the basis of the same information.
     private static int step(MemberName self, LocalKnowledge knowledge) {
         ClusterRecord record = knowledge.record();
         if (knowledge.doubt().since() == null || record == null) {
@@ -350,13 +364,13 @@ final class LeaseHolderRules {
         if (seen.postgres().operation() instanceof Operation.Failed failed
                 && failed.kind() == Operation.Kind.PROVISION
                 && Plans.backOffLeft(seen, failed).isZero()) {
-            // That the roles of a cluster that lives cannot be looked after now is no reason to end
-            // its primary.
+            // The roles are provisioned again. In an existing cluster, a failure to do so is no
+            // reason to stop the primary.
             plan.add(Plans.instance(new PostgresCommand.Provision()));
         }
         if (seen.self().name().equals(view.rebuilding())) {
-            // It replaced its data before it came to lead; its turn lies on its lease, and would
-            // last as long as that.
+            // This member replaced its data before it became the leader. The rebuild lock is
+            // attached to its lease and would otherwise last as long as the lease.
             plan.add(new Action.ReleaseRebuild());
         }
         if (view.config() == null) {
@@ -379,7 +393,8 @@ final class LeaseHolderRules {
         }
         SynchronousRules.Turn turn = SynchronousRules.whileLeading(seen, view, status);
         if (turn != null) {
-            // The renewal first, then the server; the store may refuse what comes last.
+            // The lease is renewed first, and the server is changed next. The writes to the DCS
+            // come last, because the DCS may reject them.
             plan.addAll(1, turn.server());
             plan.addAll(turn.store());
             return new Decision(turn.rule(), turn.because(), plan, turn.nextTick());
@@ -399,14 +414,15 @@ final class LeaseHolderRules {
         return fresh.equals(view.status()) ? List.of() : List.of(new Action.WriteStatus(fresh));
     }
 
-    /// The position changes all the time, and each write wakes the members who watch the store:
-    /// once a turn is enough, however often this loop is woken in between.
+    /// Returns whether the `status` key is due to be written. The WAL position changes constantly,
+    /// and each write wakes the members that watch the DCS. One write per regular cycle is enough,
+    /// however often the HA loop is woken in between.
     static boolean isStatusDue(Observation seen) {
         Monotonic last = seen.writes().statusWrittenAt();
         return last == null || Plans.passed(seen, last, Part.half(Plans.loopWait(seen)));
     }
 
-    /// Whether the roles that the cluster needs have just been made.
+    /// Returns whether the database roles that the cluster needs have just been created.
     static boolean isProvisioned(Observation seen) {
         return seen.postgres().operation() instanceof Operation.Succeeded succeeded
                 && succeeded.kind() == Operation.Kind.PROVISION;
@@ -437,9 +453,11 @@ final class LeaseHolderRules {
                 Plans.loopWait(seen));
     }
 
-    /// Without the key the cluster is one that lives, whose key somebody has deleted or which was
-    /// never in a store: another member may begin a cluster until the key is there. Its roles can
-    /// wait.
+    /// Completes the initialization by writing the `initialize` key.
+    ///
+    /// If the key is absent, the cluster exists already: its key was deleted, or it was never in a
+    /// DCS. Another member could bootstrap a new cluster until the key is written, so the roles are
+    /// provisioned afterwards.
     static Decision complete(
             Observation seen, ClusterView view, DataDirectory.Ready data, Roles roles) {
         List<Action> plan = new ArrayList<>();
@@ -450,8 +468,8 @@ final class LeaseHolderRules {
         if (view.initialization() instanceof Initialization.Absent
                 && view.sync() == null
                 && seen.config().synchronous().isOn()) {
-            // The cluster is older than the store's record of it: until standbys are named
-            // again, nobody else may be elected.
+            // The cluster is older than its state in the DCS. No other member may be elected until
+            // synchronous standbys are listed again.
             plan.add(new Action.WriteSync(SyncState.leaderOnly(seen.self().name())));
         }
         plan.add(new Action.CompleteInitialization(data.control().system()));
@@ -464,7 +482,7 @@ final class LeaseHolderRules {
 
     private static Decision silentServer(Observation seen) {
         if (seen.postgres().isRefusing()) {
-            // Whoever took over would have the same clients.
+            // A failover would not help, because the new leader would get the same clients.
             return new Decision(
                     RuleId.LEADER_SERVER_SILENT,
                     "it is running, but the agent cannot query it: too many clients, a wrong password, or a slow status query",
@@ -472,8 +490,8 @@ final class LeaseHolderRules {
                     Plans.loopWait(seen));
         }
         Monotonic since = seen.memory().primaryDownSince();
-        // A primary_start_timeout of zero speaks of servers that have ended; one late answer of a
-        // server that lives is no reason to stop it.
+        // A `primary_start_timeout` of zero is meant for servers that have exited. One late
+        // response from a running server is no reason to stop it.
         boolean longSilent = since != null && Plans.passed(seen, since, seen.timing().ttl());
         if (longSilent && handOverIsDue(seen)) {
             return makesRoom(
@@ -482,13 +500,14 @@ final class LeaseHolderRules {
                     "the server has not answered for primary_start_timeout");
         }
         ControlData control = seen.postgres().control();
-        // A shutdown checkpoint takes as long as it takes, and shows no progress.
+        // A shutdown checkpoint can take arbitrarily long and reports no progress.
         boolean recovers =
                 control != null
                         && control.state() != ControlState.IN_PRODUCTION
                         && control.state() != ControlState.SHUTTING_DOWN;
         if (longSilent && recovers && StandbyStall.isStalled(seen)) {
-            // An agent that has died began it. Clients are in no server that has yet to recover.
+            // A previous run of the agent began this start. A server that is still recovering has
+            // no clients, so stopping it interrupts none.
             return OperationRules.formerStartStalled(seen);
         }
         return new Decision(
@@ -518,7 +537,8 @@ final class LeaseHolderRules {
                         && data.control().wasPrimary()
                         && data.control().timeline().isBefore(history.current())
                         && !beganCurrentTimeline(seen, history);
-        // A site that was demoted has first to find out what its own data are worth.
+        // After a cluster was demoted to a standby cluster, its leader first has to find out
+        // whether its data has diverged.
         boolean isDue =
                 (remote == null || seen.postgres().operation() instanceof Operation.Failed)
                         && handOverIsDue(seen);
@@ -578,19 +598,22 @@ final class LeaseHolderRules {
                         Plans.loopWait(seen));
     }
 
-    /// Whether the data are those of a cluster that has been in the store, whatever it shows now.
+    /// Returns whether the data belongs to a cluster that was once in the DCS, whatever the DCS
+    /// shows now.
     private static boolean isRecorded(Observation seen, DataDirectory.Ready data) {
         ClusterRecord record = seen.knowledge().record();
         return record != null && data.control().system().equals(record.system());
     }
 
-    /// The start of a primary whose cluster is not in the store yet; null for every other start.
+    /// Starts the primary of a cluster that is not initialized in the DCS yet. Returns null for any
+    /// other start.
     private static @Nullable Decision firstStart(
             Observation seen, ClusterView view, DataDirectory.Ready data) {
         boolean first =
                 switch (view.initialization()) {
                     case Initialization.Done _ -> false;
-                    // What initdb has made was never a standby, whatever it was started as.
+                    // An instance that initdb created was never a standby, even if it was started
+                    // as one.
                     case Initialization.InProgress _ -> !isRecorded(seen, data);
                     case Initialization.Absent() -> !data.standbySignal();
                 };
@@ -606,9 +629,12 @@ final class LeaseHolderRules {
                 Plans.loopWait(seen));
     }
 
-    /// The control file names a new timeline only after its first checkpoint, so a primary that
-    /// ends before that looks like one of the timeline before; the history knows better. To hand
-    /// over here would lose what was written since the promotion.
+    /// Returns whether this member's promotion began the cluster's current timeline.
+    ///
+    /// The control file shows a new timeline only after the first checkpoint on it. A primary that
+    /// crashes before that checkpoint appears to be on the previous timeline, so the history is
+    /// checked as well. Stepping down in this case would lose everything that was written since the
+    /// promotion.
     private static boolean beganCurrentTimeline(Observation seen, TimelineHistory history) {
         return !history.entries().isEmpty()
                 && seen.self().name().value().equals(history.entries().getLast().newLeader());
@@ -622,7 +648,8 @@ final class LeaseHolderRules {
                         : "its server had to be ended";
     }
 
-    /// Whether the server has been gone for longer than `primary_start_timeout`.
+    /// Returns whether the server has been unavailable for longer than `primary_start_timeout` and
+    /// another member can take over.
     static boolean handOverIsDue(Observation seen) {
         Monotonic since = seen.memory().primaryDownSince();
         ClusterView view = seen.view();
@@ -633,7 +660,8 @@ final class LeaseHolderRules {
                 && canAnyoneTakeOver(seen, view);
     }
 
-    /// Whether the server ends at each start: what is wrong will not pass by itself.
+    /// Returns whether the server exits at every start, which indicates a permanent problem, and
+    /// another member can take over.
     private static boolean cannotStart(Observation seen, ClusterView view) {
         return seen.postgres().operation()
                         instanceof Operation.Failed(Operation.Kind kind, _, _, int attempts)
@@ -643,7 +671,8 @@ final class LeaseHolderRules {
                 && canAnyoneTakeOver(seen, view);
     }
 
-    /// Whether the server was stopped because a promotion did not end.
+    /// Returns whether the server was stopped to make way for another leader, for example after a
+    /// failed promotion, and another member can take over.
     private static boolean cannotPromote(Observation seen, ClusterView view) {
         Monotonic barred = seen.memory().raceBarredUntil();
         return barred != null

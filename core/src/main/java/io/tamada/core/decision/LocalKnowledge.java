@@ -12,21 +12,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What is known beside the store, for when the store fails.
+/// What this member knows independently of the DCS. The rules use it when the DCS is unreachable or
+/// stale.
 ///
-/// @param promise our consent to another leader; null when none is in force.
-/// @param barredUntil before this instant an earlier life of this agent may have a consent in
-///     force; null when it has none.
-/// @param record what this member has recorded of its cluster; null when nothing.
-/// @param voters those who must consent to our leading without a store, API URL by name, this
-///     member included; empty when we may not lead without a store.
-/// @param refusal why the last round of asking has failed; null when it has not.
-/// @param keptUntil how long the others' consent lasts; null when there is none.
-/// @param leaderSince since when the deadline counts, from the last proven renewal or round; null
-///     without one.
-/// @param doubt whether the store knows less of the cluster than this member does.
-/// @param slots where slots of this server that nobody uses should be, by what the leader that was
-///     consented to, or the members that have consented, have said; by name.
+/// @param promise this member's failsafe acknowledgement of another leader; null if none is active.
+/// @param barredUntil the instant until which an acknowledgement by a previous run of this agent
+///     may be active; null if there can be none.
+/// @param record the cluster record that this member keeps on disk; null if there is none.
+/// @param voters the API URLs, by name, of the members that must acknowledge this leader in
+///     failsafe mode, including this member; empty if failsafe mode does not apply.
+/// @param refusal why the last failsafe round failed; null if it did not fail.
+/// @param keptUntil when the acknowledgements of the other members expire; null if there are none.
+/// @param leaderSince when the last confirmed renewal or failsafe round was sent, which is the
+///     instant from which the write deadline is counted; null if there was none.
+/// @param doubt whether the DCS is stale, that is, knows less about the cluster than this member.
+/// @param slots the positions, by slot name, to which the inactive slots of this server should
+///     advance. They come from the acknowledged leader, or from the acknowledging members.
 public record LocalKnowledge(
         @Nullable Promise promise,
         @Nullable Monotonic barredUntil,
@@ -38,7 +39,7 @@ public record LocalKnowledge(
         Doubt doubt,
         SortedMap<String, Lsn> slots) {
 
-    /// Without a word of anybody's slots.
+    /// Creates an instance without any slot positions.
     public LocalKnowledge(
             @Nullable Promise promise,
             @Nullable Monotonic barredUntil,
@@ -63,12 +64,14 @@ public record LocalKnowledge(
     public static final LocalKnowledge NONE =
             new LocalKnowledge(null, null, null, new TreeMap<>(), null, null, null, Doubt.NONE);
 
-    /// @param since since when the store has known less; null while it does not.
-    /// @param staleRevision the store's revision then: what was written later counts.
-    /// @param ledThrough whether this member led when the doubt began, within its deadline: then
-    ///     nobody else has led since.
-    /// @param heard the newest timeline that a peer or the store has told since then: the store may
-    ///     have lost the claim to it.
+    /// The suspicion that the DCS is stale because it was wiped or restored from a snapshot.
+    ///
+    /// @param since when the DCS was found to be stale; null if it is not stale.
+    /// @param staleRevision the revision of the DCS at that time. Later writes are trusted.
+    /// @param ledThrough whether this member has been the leader, within its write deadline, ever
+    ///     since that time. If so, no other member has been the leader since.
+    /// @param heard the latest timeline that a peer or the DCS has reported since that time. The
+    ///     DCS may have lost the claim to that timeline.
     public record Doubt(
             StaleStoreCheck kind,
             @Nullable Monotonic since,
@@ -76,19 +79,22 @@ public record LocalKnowledge(
             boolean ledThrough,
             @Nullable Timeline heard) {
 
-        /// Why a leader with a stale key is not followed at any price.
+        /// The reason that is reported when a member refuses to discard data in order to follow a
+        /// leader whose key is stale.
         static final String LEADER_IS_STALE =
                 "the store has gone back, and may name a leader of former times";
 
         public static final Doubt NONE = new Doubt(StaleStoreCheck.NONE, null, 0, false, null);
 
-        /// Whether a key with this modification revision is as old as the store was found to be.
+        /// Returns whether a key with this modification revision was written before the DCS was
+        /// found to be stale.
         public boolean isStale(long modRevision) {
             return since != null && modRevision <= staleRevision;
         }
 
-        /// Whether the leader key is as old as that. It says who led then: who has led ever since
-        /// may go on by it, but nobody else, and nobody gives up data for its sake.
+        /// Returns whether the leader key is stale. Such a key shows only who was the leader in the
+        /// past. A member that has been the leader without interruption may keep using the key. No
+        /// other member may use it, and no member discards data because of it.
         public boolean isLeaderStale(ClusterView view) {
             return view.leader() != null && isStale(view.leader().modRevision());
         }

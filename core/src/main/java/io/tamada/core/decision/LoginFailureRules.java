@@ -8,16 +8,16 @@ import io.tamada.core.postgres.StopMode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The server runs, but every new login fails. These rules only stop the server, cleanly; the usual
-/// rules then start it again or release the leader lock.
+/// The rules for a server that is running while every new login fails. These rules only shut the
+/// server down cleanly. The other rules then restart it or release the leader lock.
 final class LoginFailureRules {
 
-    /// How long logins must have failed before existing sessions are terminated.
+    /// Logins must have failed for this long before existing sessions are terminated.
     private static final Duration RESTART_AFTER = Duration.ofSeconds(5);
 
     private LoginFailureRules() {}
 
-    /// Null when the usual rules apply.
+    /// Returns the decision for a leader, or null if the other rules apply.
     static @Nullable Decision leader(Observation seen, ClusterView view) {
         LoginFailure failure = lasting(seen);
         if (failure == null) {
@@ -35,8 +35,8 @@ final class LoginFailureRules {
         };
     }
 
-    /// Null when the usual rules apply. A restart would resume a replay that the operator has
-    /// paused.
+    /// Returns the decision for a standby, or null if the other rules apply. A standby whose replay
+    /// an operator has paused is not restarted, because a restart would resume the replay.
     static @Nullable Decision standby(Observation seen) {
         LoginFailure failure = lasting(seen);
         ServerStatus status = seen.postgres().status();

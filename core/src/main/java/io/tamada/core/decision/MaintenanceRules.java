@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Pause: the operator has the instance in hand. The agent keeps the lease of a running primary
-/// and looks after its synchronous standbys and slots, and otherwise only reports; it neither
-/// starts, stops nor promotes. A running standby follows whoever leads, as in Patroni.
+/// The rules for a paused cluster (maintenance mode), in which the operator controls the instance.
+///
+/// The agent renews the lease of a running primary and maintains its synchronous standbys and
+/// slots. Otherwise it only reports state, and it does not start, stop or promote a server unless
+/// an operator requests that. As in Patroni, a running standby follows the current leader.
 final class MaintenanceRules {
 
     private MaintenanceRules() {}
@@ -54,8 +56,9 @@ final class MaintenanceRules {
         };
     }
 
-    /// In pause a copy is made only by order, and a server is stopped by this agent only for a
-    /// switchover or an order: what is asked for ends with a standby.
+    /// Starts the server as a standby after this agent has cloned or stopped it, and returns null
+    /// in any other case. During a pause, the agent clones or stops a server only for a switchover
+    /// or another request, and such a request is complete only when the standby runs.
     private static @Nullable Decision comesBack(Observation seen, ClusterView view) {
         Member leader = view.leaderMember();
         if (leader == null
@@ -82,8 +85,9 @@ final class MaintenanceRules {
                 Plans.loopWait(seen));
     }
 
-    /// After a switchover in pause the other standbys would stay behind their former leader. One
-    /// that has diverged is left as it is: a rewind would stop it.
+    /// Points a running standby at the current leader, or returns null if nothing is to be changed.
+    /// After a switchover during a pause, the standbys would otherwise keep following the former
+    /// leader. A diverged standby is left alone, because a rewind would stop it.
     private static @Nullable Decision follows(Observation seen, ClusterView view) {
         ServerStatus status = seen.postgres().status();
         LeaderKey key = view.leader();
@@ -116,6 +120,8 @@ final class MaintenanceRules {
                 Plans.shorter(Plans.loopWait(seen), StandbyRules.UNSETTLED));
     }
 
+    /// Returns the decision for the leader of a paused cluster.
+    ///
     /// @param waitingRestart a restart that waits for transactions to end; null if there is none.
     private static Decision leader(
             Observation seen, ClusterView view, @Nullable Decision waitingRestart) {
@@ -128,7 +134,8 @@ final class MaintenanceRules {
 
     private static Decision usualLeader(Observation seen, ClusterView view) {
         if (!seen.postgres().mayBePrimary() && !seen.config().standbyCluster()) {
-            // As in Patroni: a leader without a primary would keep the others from being asked for.
+            // As in Patroni, the lock is released. A leader without a primary would prevent a
+            // failover to another member.
             List<Action> plan = new ArrayList<>();
             plan.add(new Action.ReleaseLease(RuleId.PAUSED_LEADER_WITHOUT_PRIMARY.sentence()));
             plan.add(new Action.PublishMember(Plans.self(seen)));
@@ -144,8 +151,8 @@ final class MaintenanceRules {
                 : lookAfter(seen, view, status);
     }
 
-    /// As in Patroni: whom commits wait for, what the others know of the position, and the slots
-    /// that are missing go on being looked after. No slot is dropped.
+    /// Continues to maintain the synchronous standbys, the published WAL position and any missing
+    /// slots, as Patroni does during a pause. No slot is dropped.
     private static Decision lookAfter(Observation seen, ClusterView view, ServerStatus status) {
         if (view.initialization() instanceof Initialization.InProgress
                 && !LeaseHolderRules.isProvisioned(seen)) {
@@ -157,13 +164,13 @@ final class MaintenanceRules {
         }
         if (!(view.initialization() instanceof Initialization.Done)
                 && seen.postgres().directory() instanceof DataDirectory.Ready data) {
-            // The store is another one or was emptied, or the pause has come while the cluster was
-            // made: nobody is let in before it is on record.
+            // The DCS was replaced or wiped, or the pause began during the bootstrap. Client
+            // connections stay blocked until the cluster is recorded in the DCS.
             return LeaseHolderRules.complete(seen, view, data, LeaseHolderRules.Roles.PROVIDED);
         }
         List<Action> plan = new ArrayList<>(Plans.alive(seen));
         if (view.config() == null) {
-            // Without it nobody could end the pause.
+            // Without the `config` key, the pause could not be ended.
             plan.add(new Action.CreateConfig());
         }
         SynchronousRules.Turn turn = SynchronousRules.whileLeading(seen, view, status);
@@ -179,7 +186,8 @@ final class MaintenanceRules {
         return new Decision(turn.rule(), turn.because(), plan, turn.nextTick());
     }
 
-    /// What an operator has asked for by name is done in pause as well.
+    /// Carries out a switchover or failover to a named candidate, which is allowed during a pause.
+    /// Returns null if there is nothing to do.
     private static @Nullable Decision requested(Observation seen, ClusterView view) {
         FailoverRequest request = SwitchoverRules.due(seen, view);
         ServerStatus status = seen.postgres().status();
@@ -236,7 +244,7 @@ final class MaintenanceRules {
                 : member(seen, whyNot);
     }
 
-    /// What the operator has said of this pause.
+    /// Returns the reason and the end time that the operator gave for this pause.
     private static String note(Observation seen) {
         return seen.config().pauseNote().text();
     }

@@ -18,27 +18,30 @@ import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What the loop remembers from one turn to the next, because the world does not show it. It
-/// changes twice a turn: by what is {@link #seen}, before the decision, and by what the rule that
-/// has decided wants remembered, {@link #after} its plan.
+/// The state that the HA loop carries from one cycle to the next because it cannot be observed.
 ///
-/// @param startedAt when this agent began.
-/// @param everRead whether the store has ever answered this agent.
-/// @param primaryDownSince since when we hold the lease without a server that answers; null
-///     otherwise.
-/// @param uninitializedSince since when the store has shown no `initialize` key; null otherwise.
-/// @param leaderlessSince since when the store has shown no leader; null otherwise.
-/// @param storageTroubleSeenAt since when this loop has seen the storage in trouble at every turn;
-///     null when the last one found nothing.
-/// @param raceBarredUntil no race before this instant, because promotion or start has just failed
-///     here.
-/// @param divergedFrom the leader's timeline that our WAL was seen to have left while the server
-///     ran; null when it was not, or has been repaired since.
-/// @param slots what is remembered of replication slots.
-/// @param synchronous what a synchronous leader remembers.
-/// @param rejoinState what was tried on the way back.
-/// @param switchover what this leader has begun to do about a request; null when nothing.
-/// @param order what this member was told to do; null when nothing.
+/// The state changes twice per cycle. Before the decision, [#seen] applies the observed facts.
+/// After the plan has run, [#after] applies what the matching rule asked to remember.
+///
+/// @param startedAt when this agent started.
+/// @param everRead whether this agent has ever read the DCS successfully.
+/// @param primaryDownSince since when this member has held the leader lock without a responding
+///     server; null otherwise.
+/// @param uninitializedSince since when the DCS has had no `initialize` key; null otherwise.
+/// @param leaderlessSince since when the DCS has shown no leader; null otherwise.
+/// @param storageTroubleSeenAt since when every cycle has observed a storage problem; null if the
+///     last cycle observed none.
+/// @param raceBarredUntil the instant until which this member stays out of leader races because it
+///     has just stepped down, for example after a failed promotion or start.
+/// @param divergedFrom the leader's timeline from which the running server was seen to have
+///     diverged; null if it has not diverged or has been repaired since.
+/// @param slots the remembered state of the replication slots.
+/// @param synchronous the leader's remembered state of synchronous replication.
+/// @param rejoinState what has been tried in order to rejoin the cluster.
+/// @param switchover this leader's progress with a switchover or failover request; null if there is
+///     none.
+/// @param order this member's progress with a restart or reinitialize request; null if there is
+///     none.
 @RecordBuilder
 public record Memory(
         Monotonic startedAt,
@@ -65,7 +68,9 @@ public record Memory(
                 .build();
     }
 
-    /// @param facts of this turn; the memory in them is this one.
+    /// Returns this memory updated with the facts of the current cycle.
+    ///
+    /// @param facts the observation of the current cycle, which still contains this memory.
     public Memory seen(Observation facts) {
         ClusterView view = facts.view();
         LocalPostgres postgres = facts.postgres();
@@ -97,7 +102,7 @@ public record Memory(
                         .switchover(Switchover.seen(switchover, view))
                         .order(OrderProgress.seen(order, facts.ticket(), postgres, now));
         if (facts.lease() instanceof LeaderLease.HeldByOther) {
-            // Somebody has taken over, which is what this member made room for.
+            // Another member has taken over, so this member no longer has to stay out of the race.
             next.raceBarredUntil(null);
         }
         if (view != null) {
@@ -115,8 +120,8 @@ public record Memory(
         return !holds ? null : before == null ? now : before;
     }
 
-    /// A server that streams on the leader's timeline has not left its line, whatever it looked
-    /// like before.
+    /// Returns whether an earlier divergence no longer applies. Besides a rewind or a clone,
+    /// streaming on the leader's timeline proves this, whatever was observed before.
     private boolean isRepaired(LocalPostgres postgres) {
         ServerStatus status = postgres.status();
         return (postgres.operation() instanceof Operation.Succeeded(Operation.Kind kind, _)
@@ -142,7 +147,9 @@ public record Memory(
                         facts.now());
     }
 
-    /// @param done whether every step of the plan was done.
+    /// Returns this memory updated with what the decision asked to remember.
+    ///
+    /// @param done whether every step of the plan succeeded.
     /// @param at when the plan ended.
     public Memory after(Decision decision, boolean done, Monotonic at, Duration ttl) {
         MemoryBuilder next = with().synchronous(synchronous.planned(decision.plan(), at));

@@ -16,19 +16,23 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that a decision may know.
+/// The complete input of one decision.
 ///
-/// @param view what the store says now; null when it does not answer.
-/// @param storeFailure why it does not answer; null when it does.
-/// @param holdsInitialization whether the unfinished `initialize` key is our own claim.
-/// @param config the configuration in force, local settings merged over it.
-/// @param writes how the writes of this agent to the store have ended.
-/// @param requestDueIn how long until the time of a request for another leader, negative when it
-///     has passed; null when no time is given, or no clock is there to tell.
-/// @param pauseEndsIn how long until `pause_until`, likewise.
-/// @param ticket the latest order to this member; null when there was none.
-/// @param peers what the peers said; empty unless [PeerQuestions] wanted them asked.
-/// @param poolers what came of the last pause of the poolers; null when there was none.
+/// @param view the current state of the DCS; null if the DCS is unreachable.
+/// @param storeFailure why the DCS is unreachable; null if it responded.
+/// @param holdsInitialization whether the unfinished `initialize` key is this member's claim.
+/// @param config the effective configuration, in which local settings override the dynamic
+///     configuration.
+/// @param writes the results of this agent's writes to the DCS.
+/// @param requestDueIn the time until a scheduled switchover is due, which is negative if that time
+///     has passed; null if none is scheduled or no wall clock is available.
+/// @param pauseEndsIn the time until `pause_until`, which is negative if that time has passed; null
+///     if it is not set or no wall clock is available.
+/// @param ticket the latest restart or reinitialize request for this member; null if there was
+///     none.
+/// @param peers the status that the other members reported; empty unless [PeerQuestions] required
+///     them to be queried.
+/// @param poolers the result of the last attempt to pause the poolers; null if there was none.
 @RecordBuilder
 public record Observation(
         Monotonic now,
@@ -56,7 +60,7 @@ public record Observation(
         peers = List.copyOf(peers);
     }
 
-    /// The order that this member is carrying out; null when there is none.
+    /// Returns the restart or reinitialize request that is in progress, or null if there is none.
     @Nullable OrderProgress orderProgress() {
         OrderProgress order = memory.order();
         return order == null || order.outcome() != null ? null : order;

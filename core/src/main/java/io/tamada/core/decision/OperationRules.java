@@ -10,8 +10,9 @@ import io.tamada.core.postgres.StopMode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A long operation is under way: the agent stays alive and lets it run, unless it leads to a
-/// primary that may not be one any more.
+/// The rules that apply while a long operation, such as a start or a clone, is running. The agent
+/// keeps its lease or session alive and lets the operation continue, unless the operation stalls or
+/// would produce a primary that is no longer allowed.
 final class OperationRules {
 
     private OperationRules() {}
@@ -65,8 +66,9 @@ final class OperationRules {
         boolean slowStop = running.kind() == Operation.Kind.STOP && seen.postgres().mayBePrimary();
         if (seen.lease() instanceof LeaderLease.HeldByOther(var leader)
                 && (slowStop || seen.postgres().isPrimary())) {
-            // A fast stop was enough while nobody else led. It may take its time over a busy
-            // session or a slow checkpoint, and now each write is one too many.
+            // A fast shutdown was sufficient while there was no other leader. It can be delayed by
+            // a busy session or a slow checkpoint, and any further write would now mean split
+            // brain.
             List<Action> plan = new ArrayList<>();
             plan.add(Plans.instance(new PostgresCommand.Stop(StopMode.IMMEDIATE)));
             plan.addAll(Plans.alive(seen));
@@ -76,8 +78,8 @@ final class OperationRules {
         if (hangs != null) {
             return stopHangs(seen, hangs);
         }
-        // While nobody leads a half-made copy may be the best there is; a start that is called off
-        // is made again.
+        // Without a leader, a partial copy may be the best data that exists, so it is not aborted.
+        // A start may be aborted, because it is simply repeated.
         boolean mayEnd =
                 seen.lease() instanceof LeaderLease.HeldByOther
                         || (seen.lease() instanceof LeaderLease.Vacant
@@ -92,7 +94,8 @@ final class OperationRules {
         return step == null ? goesOn : goesOn.remembering(atWork(seen, step));
     }
 
-    /// What a tool prints changes all the time, and each change of the note would wake the others.
+    /// Keeps the rejoin note constant during an operation. The output of a tool changes constantly,
+    /// and each change of the note would wake the other members.
     private static Remember atWork(Observation seen, RejoinStep step) {
         RejoinNote before = seen.memory().rejoinState().note();
         return new Remember.Rejoin(
@@ -101,7 +104,7 @@ final class OperationRules {
                         : new RejoinNote(step, RejoinTracker.attempt(seen), ""));
     }
 
-    /// The same for what an agent has begun which died over it.
+    /// Aborts a stalled start or stop that a previous run of the agent began.
     static Decision formerStartStalled(Observation seen) {
         return stalled(seen, "a start or stop of an earlier life does not get on");
     }

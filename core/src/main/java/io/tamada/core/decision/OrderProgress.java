@@ -13,15 +13,17 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/// An order that this member is carrying out, or has just ended.
+/// The progress of a restart or reinitialize request that this member is running or has just
+/// finished.
 ///
-/// @param ticket as it hangs on the board.
-/// @param life the run of the server that is to end; empty when none ran.
-/// @param wasPrimary whether the server was a primary when the order came.
-/// @param upstream whom it followed then.
-/// @param from where the server was when the first checkpoint was asked for.
-/// @param since when this stage began.
-/// @param outcome what has become of the order; null while it is being carried out.
+/// @param ticket the request as it was submitted to `OrderBoard`.
+/// @param life the start time of the postmaster that is to be stopped; empty if none was
+///     responding.
+/// @param wasPrimary whether the server was a primary when the request arrived.
+/// @param upstream the server that it followed at that time.
+/// @param from the WAL position at which the first checkpoint was requested.
+/// @param since when the current stage began.
+/// @param outcome the result of the request; null while the request is in progress.
 public record OrderProgress(
         Ticket ticket,
         Stage stage,
@@ -35,17 +37,20 @@ public record OrderProgress(
     public enum Stage {
         /// Nothing has been done yet.
         ASKED,
-        /// A checkpoint is being written while clients go on.
+        /// A checkpoint is being written while clients continue to work.
         PREPARING,
         /// The server is being stopped.
         STOPPING,
-        /// The server is down; what follows may begin.
+        /// The server is down, and the start or the clone may begin.
         STOPPED,
-        /// A new copy is being made.
+        /// The data is being cloned.
         COPYING
     }
 
-    /// @param latest the ticket on the board; null when none has ever hung there.
+    /// Returns the progress updated with the observed state of the server, or null if no request is
+    /// open.
+    ///
+    /// @param latest the most recent request; null if none was ever submitted.
     static @Nullable OrderProgress seen(
             @Nullable OrderProgress before,
             @Nullable Ticket latest,
@@ -86,7 +91,7 @@ public record OrderProgress(
                 null);
     }
 
-    /// Null while the order is still being carried out.
+    /// Returns the result of the request, or null while the request is in progress.
     private @Nullable Outcome outcome(LocalPostgres postgres) {
         ServerStatus status = postgres.status();
         Operation.Failed failed =
@@ -114,7 +119,7 @@ public record OrderProgress(
                 }
                 if (!(postgres.directory() instanceof DataDirectory.Ready)
                         && !(postgres.operation() instanceof Operation.Running)) {
-                    // The usual rules make the copy.
+                    // There is no data to replace, so the bootstrap rules make the copy.
                     yield failed == null ? new Outcome.Done() : new Outcome.Failed(failed.reason());
                 }
                 yield stage == Stage.COPYING

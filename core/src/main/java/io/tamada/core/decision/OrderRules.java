@@ -18,9 +18,9 @@ import io.tamada.core.wal.Lsn;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody wants this member's server restarted, or its data copied anew. Once the server is down
-/// the usual rules take over: a restarted server comes back as any other does, behind the gate
-/// where there is one.
+/// The rules for a request to restart or reinitialize this member. Once the server is down, the
+/// other rules take over. A restarted server therefore starts like any other, with client
+/// connections blocked at first where that is required.
 final class OrderRules {
 
     private static final Duration CHECKPOINT_LIMIT = Duration.ofSeconds(60);
@@ -28,8 +28,9 @@ final class OrderRules {
 
     private OrderRules() {}
 
-    /// For a running primary that leads; null when nothing is to be done. The checkpoint is written
-    /// while clients go on, so that the stop has little left to do.
+    /// Returns the next step of a restart of the leader's running server, or null if there is
+    /// nothing to do. A checkpoint is written first while clients continue to work, so that the
+    /// shutdown is short.
     static @Nullable Decision leader(Observation seen) {
         OrderProgress orderProgress = restart(seen);
         if (orderProgress == null) {
@@ -38,7 +39,8 @@ final class OrderRules {
         ControlData control = seen.postgres().control();
         return switch (orderProgress.stage()) {
             case ASKED ->
-                    // A standby that leads a standby cluster keeps nobody waiting.
+                    // A standby leader accepts no writes, so it needs no checkpoint to shorten the
+                    // outage.
                     seen.postgres().isStandby()
                             ? stop(seen, orderProgress, RuleId.RESTART_STOPS, StopMode.FAST)
                             : prepare(seen, orderProgress);
@@ -53,7 +55,8 @@ final class OrderRules {
         };
     }
 
-    /// For a member that follows; null when the usual rules go on.
+    /// Returns the next step of a request on a member that is not the leader, or null if the other
+    /// rules apply.
     static @Nullable Decision standby(Observation seen, ClusterView view) {
         OrderProgress orderProgress = seen.orderProgress();
         if (orderProgress == null) {
@@ -81,7 +84,8 @@ final class OrderRules {
         if (leader == null
                 || !(seen.postgres().directory() instanceof DataDirectory.Ready)
                 || !(view.initialization() instanceof Initialization.Done)) {
-            // Whose copy it would become is not known while a cluster is being created.
+            // While a cluster is being bootstrapped, it is unknown whose data the copy would
+            // contain.
             return null;
         }
         return CopyPlan.replace(
@@ -93,7 +97,8 @@ final class OrderRules {
                 "");
     }
 
-    /// In pause nothing is done but what is ordered; null when there is no order.
+    /// Returns the next step of a request during a pause, or null if there is none. The other rules
+    /// do nothing during a pause, so this method also starts the server again.
     static @Nullable Decision paused(Observation seen, ClusterView view) {
         OrderProgress orderProgress = seen.orderProgress();
         if (orderProgress == null) {
@@ -140,7 +145,7 @@ final class OrderRules {
                 RuleId.RESTART_STARTS, "", Plans.alive(seen, Plans.instance(command)), Plans.SOON);
     }
 
-    /// How long the server of a leader may be away before another member is let lead.
+    /// Returns how long the leader's server may be unavailable before another member may take over.
     static Duration startPatience(Observation seen) {
         OrderProgress orderProgress = restart(seen);
         Duration usual = seen.config().primaryStartTimeout();
@@ -151,7 +156,8 @@ final class OrderRules {
         if (own != null) {
             return own;
         }
-        // Zero lets others lead at once when a server has crashed; this one was stopped.
+        // A timeout of zero means an immediate failover after a crash, but this server was stopped
+        // on request.
         return usual.isZero() ? seen.timing().ttl() : usual;
     }
 

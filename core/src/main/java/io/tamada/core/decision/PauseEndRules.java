@@ -10,20 +10,22 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A pause ends when the time has come that `tamada.pause_until` names, by the wall clock.
+/// The rules that end a pause at the wall-clock time given by `tamada.pause_until`.
 ///
-/// The leader does it. Where none of ours leads, each member does it a minute later: a clock that
-/// is a little ahead must not end an operator's work early, and a cluster without leader, or with
-/// a Patroni as its leader, must not stay paused for ever. But where nobody leads, the end of the
-/// pause is a failover. An agent that was stopped in the pause leaves its server running, with
-/// nothing that would fence it: so whoever led last must answer first.
+/// The leader ends the pause. If the leader is not a Tamada agent, or if there is no leader, any
+/// member ends it one minute later. The delay keeps a clock that is slightly ahead from ending an
+/// operator's work early, and the fallback keeps such a cluster from staying paused forever.
+///
+/// Without a leader, ending the pause causes a failover. An agent that was stopped during the pause
+/// leaves its server running without any fencing, so the agent of the last leader must respond
+/// first.
 final class PauseEndRules {
 
     static final Duration LEFT_TO_THE_LEADER = Duration.ofMinutes(1);
 
     private PauseEndRules() {}
 
-    /// Null while the pause goes on.
+    /// Returns the decision to end the pause, or null if the pause continues.
     static @Nullable Decision decide(Observation seen, ClusterView view) {
         Duration left = left(seen);
         if (left == null || left.isPositive() || whyUnattended(seen, view) != null) {
@@ -37,7 +39,8 @@ final class PauseEndRules {
                 Plans.AT_ONCE);
     }
 
-    /// What a paused member does while it waits for the end.
+    /// Adjusts the decision of a paused member, so that the member wakes when the pause is due to
+    /// end and reports why an overdue pause cannot be ended.
     static Decision until(Observation seen, ClusterView view, Decision paused) {
         Duration left = left(seen);
         if (left == null) {
@@ -56,8 +59,9 @@ final class PauseEndRules {
                 : paused;
     }
 
-    /// The word of a pause that was ended by somebody who does not know of it, as Patroni's tools
-    /// do: the leader takes it away.
+    /// Returns the step by which the leader removes the reason and end time of a pause that is
+    /// already over. They remain if the pause was ended by a tool that does not know them, such as
+    /// `patronictl`.
     static List<Action> leftover(Observation seen) {
         PauseNote note = seen.config().pauseNote();
         return seen.config().pause() || note.equals(PauseNote.NONE)
@@ -65,12 +69,13 @@ final class PauseEndRules {
                 : List.of(new Action.EndPause(note));
     }
 
-    /// Whether a member that does not lead ends the pause.
+    /// Returns whether it is time for a member other than the leader to end the pause.
     static boolean isOver(@Nullable Duration pauseEndsIn) {
         return pauseEndsIn != null && !pauseEndsIn.plus(LEFT_TO_THE_LEADER).isPositive();
     }
 
-    /// How long until this member ends the pause; null when somebody has to.
+    /// Returns the time until this member ends the pause, or null if the pause must be ended
+    /// manually.
     private static @Nullable Duration left(Observation seen) {
         Duration left = seen.pauseEndsIn();
         return left == null || seen.lease() instanceof LeaderLease.Held
@@ -78,8 +83,8 @@ final class PauseEndRules {
                 : left.plus(LEFT_TO_THE_LEADER);
     }
 
-    /// Why a server may be a primary that nobody looks after; null when somebody leads, or the
-    /// agent of the last leader lives.
+    /// Returns why a primary may be running without an agent. Returns null if there is a leader, or
+    /// if the agent of the last leader is running.
     private static @Nullable String whyUnattended(Observation seen, ClusterView view) {
         ClusterRecord record = seen.knowledge().record();
         MemberName last = record == null ? null : record.leader();

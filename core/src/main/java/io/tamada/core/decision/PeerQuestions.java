@@ -12,18 +12,21 @@ import io.tamada.core.postgres.Operation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the others must be asked before this member can decide: when there is no leader, and
-/// when this one is asked to go, may not be promoted, or has lost its server.
+/// Decides whether the other members must be queried before this member can make its decision. That
+/// is necessary when there is no leader, and when this member is the leader and is asked to step
+/// down, may not be promoted, or has lost its server.
 public final class PeerQuestions {
 
     private PeerQuestions() {}
 
-    /// A member that is asked for by name asks only whether another may still be a primary, unless
-    /// it has to be compared with the others all the same: a doubted store does not overrule what
-    /// they have, and a switchover in synchronous mode promises to lose nothing.
+    /// Returns whether the other members must be queried in this cycle.
     ///
-    /// @param dueIn as {@link Observation#requestDueIn}.
-    /// @param pauseEndsIn as {@link Observation#pauseEndsIn}.
+    /// A named candidate normally queries them only to learn whether another member may still be a
+    /// primary. It must also be compared with them in two cases: a stale DCS does not override what
+    /// they have, and a switchover in synchronous mode guarantees that no commit is lost.
+    ///
+    /// @param dueIn see [Observation#requestDueIn].
+    /// @param pauseEndsIn see [Observation#pauseEndsIn].
     public static boolean areNeeded(
             @Nullable ClusterView view,
             @Nullable Duration dueIn,
@@ -41,7 +44,8 @@ public final class PeerQuestions {
             return EarlyRelease.applies(view.config(), view, self, postgres.process());
         }
         if (postgres.status() == null) {
-            // A member without data, or with a backup, must learn whether others have some.
+            // A member that has no data, or only a backup, must learn whether other members have
+            // data.
             boolean mayCopy =
                     doubt.since() != null
                             && !(postgres.directory() instanceof DataDirectory.Ready data
@@ -57,7 +61,7 @@ public final class PeerQuestions {
                             && (doubt.since() != null || view.sync() != null);
             return !byName || compares || mayAnotherRun(view, self);
         }
-        // The winner of a race is promoted first, and looks at the request after that.
+        // The winner of a leader race is promoted first and handles the request afterwards.
         ClusterConfig config = view.config();
         boolean promotes =
                 postgres.isStandby()
@@ -69,15 +73,18 @@ public final class PeerQuestions {
                 && view.leader().name().equals(self);
     }
 
-    /// Whether the leader has to find out who could lead in its place without losing a commit.
+    /// Returns whether the `pre_promote` script has failed in synchronous mode. The leader must
+    /// then find out which members could replace it without losing a commit.
     private static boolean isVetoed(ClusterView view, LocalPostgres postgres) {
         return view.sync() != null
                 && postgres.operation() instanceof Operation.Failed(Operation.Kind kind, _, _, _)
                 && kind == Operation.Kind.PRE_PROMOTE;
     }
 
-    /// A former leader that has given its key away and comes back as a standby looks, by its
-    /// record, like one whose key was deleted by hand while it is promoted: its own word tells.
+    /// Returns whether another member's record shows a server that may be running. A former leader
+    /// that released the leader lock and returns as a standby has the same record as a member whose
+    /// key was deleted manually during its promotion. Only the member itself can tell the
+    /// difference.
     private static boolean mayAnotherRun(ClusterView view, MemberName self) {
         for (Member member : view.members()) {
             if (!member.name().equals(self)) {

@@ -23,13 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The pieces that plans of all chapters are made of.
+/// The building blocks from which all rules assemble their plans.
 final class Plans {
 
-    /// How soon to look again when something is expected to move at any moment.
+    /// The time until the next cycle when a change is expected at any moment.
     static final Duration SOON = Duration.ofMillis(250);
 
-    /// How soon to look again when the next step follows from this one.
+    /// The time until the next cycle when the next step follows directly from this one.
     static final Duration AT_ONCE = Duration.ZERO;
 
     private static final Duration BACK_OFF_STEP = Duration.ofSeconds(2);
@@ -37,11 +37,12 @@ final class Plans {
 
     private Plans() {}
 
-    /// The heartbeat of every plan (renew what we hold, say who we are) around the given steps.
+    /// Surrounds the given steps with the heartbeat, which renews the lease or session and
+    /// publishes the member record.
     ///
-    /// What the server needs comes before what the others want to hear: a store that has no room
-    /// for our record (etcd's NOSPACE alarm refuses puts, but still renews leases and reads) must
-    /// not keep a primary from coming back.
+    /// Steps that the server needs come before steps that only inform other members. A DCS that has
+    /// no space for the member record must not keep a primary from starting. (Under a NOSPACE
+    /// alarm, etcd rejects puts, but it still renews leases and serves reads.)
     static List<Action> alive(Observation seen, Action... then) {
         List<Action> instance = new ArrayList<>();
         List<Action> store = new ArrayList<>();
@@ -55,17 +56,20 @@ final class Plans {
         }
         List<Action> plan = new ArrayList<>();
         if (LeaseHolderRules.isDisowned(seen)) {
-            // Written once more it would look like a key that counts.
+            // The stale leader key is not renewed, because writing it again would make it look
+            // valid.
             plan.addAll(instance);
         } else if (seen.lease() instanceof LeaderLease.Held) {
             Action round = seen.writes().unprovenRenewals() > 0 ? FailsafePlans.round(seen) : null;
             if (round != null) {
-                // Before the renewal: what fails there ends the plan.
+                // The failsafe round comes before the renewal, because a failed renewal ends the
+                // plan.
                 plan.add(round);
             }
             plan.add(new Action.RenewLease());
             plan.addAll(instance);
-            // Whoever hears of a leader on a new timeline can tell at once whether to follow it.
+            // The history precedes the member record, so that a member that sees the leader on a
+            // new timeline can tell at once whether it can follow.
             TimelineHistory history = HistoryRecord.toWrite(seen);
             if (history != null) {
                 plan.add(new Action.WriteHistory(history));
@@ -86,14 +90,14 @@ final class Plans {
         return plan;
     }
 
-    /// Gives the lease away after the server was stopped in order.
+    /// Returns the plan that releases the leader lock after the server has stopped.
     static List<Action> handOver(Observation seen, String reason) {
         List<Action> plan = new ArrayList<>();
         if (seen.lease() instanceof LeaderLease.Held(Monotonic mayWriteUntil)
                 && seen.now().isAtOrAfter(mayWriteUntil)
                 && !LeaseHolderRules.isDisowned(seen)) {
-            // A stop has taken long. Past the deadline nothing is written as the leader, and the
-            // key would stay until it runs out.
+            // The shutdown has outlasted the write deadline. Without a renewal, nothing could be
+            // written as the leader, and the key would remain until it expires.
             plan.add(new Action.RenewLease());
         }
         ControlData control = seen.postgres().control();
@@ -103,15 +107,16 @@ final class Plans {
                 && view != null
                 && control.state() == ControlState.SHUT_DOWN
                 && control.checkpoint().isAfter(view.status().optime())) {
-            // Candidates measure themselves against the shutdown checkpoint. Any other checkpoint
-            // is older than what was written, and would let a stale one pass.
+            // Candidates compare their positions with the shutdown checkpoint. Any other checkpoint
+            // is older than the end of the WAL and would let a lagging candidate pass.
             ClusterStatus last = view.status();
             plan.add(
                     new Action.WriteStatus(
                             new ClusterStatus(
                                     control.checkpoint(), last.slots(), last.retainSlots())));
         }
-        // The others wait for a leader that has lost its key and may still run.
+        // The record is updated first, because the other members wait for a former leader whose
+        // record shows that its server may still be running.
         plan.add(new Action.PublishMember(self(seen)));
         plan.add(new Action.ReleaseLease(reason));
         return plan;
@@ -125,7 +130,7 @@ final class Plans {
         return seen.timing().loopWait();
     }
 
-    /// Ends the server in order, and looks again soon.
+    /// Shuts the server down cleanly, and schedules the next cycle soon.
     static Decision stop(Observation seen, RuleId rule, String because) {
         return new Decision(
                 rule,
@@ -138,8 +143,8 @@ final class Plans {
         return a.compareTo(b) <= 0 ? a : b;
     }
 
-    /// When a failed operation may be tried again: later after each failure in a row, a minute at
-    /// the most.
+    /// Returns the time until a failed operation may be retried. The delay grows with each
+    /// consecutive failure, up to one minute.
     static Duration backOffLeft(Observation seen, Operation.Failed failed) {
         Duration pause =
                 shorter(
@@ -153,13 +158,14 @@ final class Plans {
         return seen.now().isAtOrAfter(since.plus(span));
     }
 
-    /// What a member says of itself that has just begun to start a primary: whoever sees its key
-    /// deleted by hand in this moment must not take it for one that is down.
+    /// Returns the record of a member that has just begun to start a primary. If its leader key is
+    /// deleted manually at this moment, the other members must not conclude that its server is
+    /// down.
     static Member starting(Observation seen) {
         return self(seen).withState(MemberState.STARTING);
     }
 
-    /// What this member says of itself.
+    /// Returns the member record that this member publishes.
     static Member self(Observation seen) {
         ServerStatus status = seen.postgres().status();
         boolean primary = seen.postgres().isPrimary();

@@ -6,10 +6,11 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The last step before a planned stop: pooled clients end their transactions, and wait.
+/// The rules for the last step before a planned stop, in which pooled clients finish their
+/// transactions and then wait.
 ///
-/// An attempt to pause fails if a pooled transaction is too long. It is repeated until the
-/// request's wait time has passed. The attempt at that deadline is the last one.
+/// An attempt to pause the poolers fails if a pooled transaction runs too long. The attempt is
+/// repeated until the request's wait time has passed. The attempt at that deadline is the last one.
 final class PoolerRules {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -18,9 +19,10 @@ final class PoolerRules {
 
     private PoolerRules() {}
 
-    /// Null once the poolers have given their final answer, and where none are paused.
+    /// Returns the next step in pausing the poolers. Returns null once their result is final, or if
+    /// pausing is not configured.
     ///
-    /// @param since when the request was begun.
+    /// @param since when work on the request began.
     /// @param preparing the rule that is reported between the attempts.
     static @Nullable Decision pause(
             Observation seen, Monotonic since, StopOptions options, RuleId preparing) {
@@ -52,7 +54,8 @@ final class PoolerRules {
                 occasion, options.abortTransactions() && occasion.isAtOrAfter(deadline));
     }
 
-    /// Why the stop is refused, once [#pause] has returned null; null if it may proceed.
+    /// Returns why the stop is refused, or null if it may proceed. The result is valid only after
+    /// [#pause] has returned null.
     static @Nullable String refusal(Observation seen, Monotonic since, StopOptions options) {
         PoolerPause answer = answer(seen, since);
         return answer == null || options.abortTransactions() || !seen.config().pooling().pauses()

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A switchover or restart that waits for transactions to end or for slots to be copied. The wait
-/// can be long, so the leader continues to manage synchronous standbys, slots and its keys.
+/// Handles a switchover or restart that waits for transactions to end or for slots to be copied.
+/// The wait can be long, so the leader continues to manage synchronous standbys, slots and its
+/// keys.
 final class PostponedStop {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -21,9 +22,10 @@ final class PostponedStop {
 
     private PostponedStop() {}
 
-    /// The result has to be passed to [#during].
+    /// Returns the decision of a request that is still waiting. The caller must pass the result to
+    /// [#during].
     ///
-    /// @param since when the request was begun.
+    /// @param since when work on the request began.
     static Decision waiting(
             Observation seen, Monotonic since, RuleId rule, String because, Action... steps) {
         List<Action> plan = new ArrayList<>(List.of(steps));
@@ -35,12 +37,13 @@ final class PostponedStop {
         return new Decision(rule, because, plan, POLL_INTERVAL).asUsual();
     }
 
-    /// Whether a decision about a request replaces the leader's usual cycle.
+    /// Returns whether a decision about a request replaces the leader's normal cycle.
     static boolean takesTheCycle(Decision requested) {
         return !requested.usual();
     }
 
-    /// The leader's usual cycle, followed by the steps of the waiting request, if there is one.
+    /// Returns the leader's normal cycle, followed by the steps of the waiting request if there is
+    /// one.
     static Decision during(@Nullable Decision waiting, Decision usual) {
         if (waiting == null) {
             return usual;

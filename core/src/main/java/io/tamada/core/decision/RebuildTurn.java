@@ -6,14 +6,17 @@ import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.rejoin.Progress;
 
-/// When the turn to replace data is given back. It lies on the agent's session, and would last as
-/// long as that where the new copy never streams: so it is kept only while something is under way
-/// that may end in streaming, and taken anew for the next attempt.
+/// Decides when the rebuild lock is released.
+///
+/// The lock is attached to the agent's session, so it would last as long as the session if the new
+/// copy never streamed. It is therefore held only during work that may end in streaming, and it is
+/// acquired again for the next attempt.
 final class RebuildTurn {
 
     private RebuildTurn() {}
 
-    /// The decision, with the turn given back where nothing keeps it.
+    /// Returns the decision, extended by the release of the rebuild lock if the lock is no longer
+    /// needed.
     static Decision settle(Observation seen, Decision decision) {
         ClusterView view = seen.view();
         if (view == null
@@ -32,7 +35,7 @@ final class RebuildTurn {
         }
         boolean acts = decision.plan().stream().anyMatch(a -> a instanceof Action.Instance);
         return switch (decision.rule()) {
-            // The copy is made, or the server that has it is started.
+            // The lock is kept if the plan makes the copy or starts the server on it.
             case CLONE_FROM_LEADER,
                     CLONE_FROM_STANDBY,
                     REJOIN_AS_STANDBY,
@@ -41,12 +44,14 @@ final class RebuildTurn {
                     acts;
             case STANDBY_NOT_READY -> getsOn(seen);
             case FOLLOWING, FOLLOW_NEW_LEADER, FOLLOW_OTHER_MEMBER -> isStillComing(seen);
-            // Backing off, spent, not allowed, on the archive, or with nothing to replace.
+            // The member is backing off, has used up its attempts, may not replace its data,
+            // restores from the archive, or has nothing to replace.
             default -> false;
         };
     }
 
-    /// Whether a running server may be about to stream: WAL has come, or the wait is short.
+    /// Returns whether a running server may be about to stream, because WAL has arrived recently or
+    /// the wait has been short so far.
     private static boolean isStillComing(Observation seen) {
         ServerStatus status = seen.postgres().status();
         return status != null && !status.streaming() && status.upstream() != null && getsOn(seen);

@@ -16,14 +16,15 @@ import io.tamada.core.wal.Lsn;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Another member leads and our server is down: bring it back as a standby, after a rewind or as
-/// a new copy where it must be.
+/// The rules for a member whose server is down while another member is the leader. The server is
+/// started as a standby, after a rewind or a re-clone if that is necessary.
 final class RejoinRules {
 
-    /// pg_rewind that fails so often in a row will not succeed.
+    /// A pg_rewind that fails this many times in a row is not expected to succeed.
     static final int REWIND_ATTEMPTS = 3;
 
-    /// What has failed too often is tried again now and then: its cause may have been repaired.
+    /// The retry interval of a step that has failed too often. The step is still retried, because
+    /// the cause may have been fixed.
     private static final Duration SPENT_PAUSE = Duration.ofMinutes(1);
 
     private RejoinRules() {}
@@ -50,14 +51,15 @@ final class RejoinRules {
                 switch (check) {
                     case ON_LINE -> false;
                     case DIVERGED, FORKED -> true;
-                    // The end of a crashed primary's WAL is known only after recovery; pg_rewind
-                    // does that itself. To a standby (also a copy that never ran, whose control
-                    // file is a primary's) it would add a checkpoint of its own, in the middle of
-                    // the leader's line.
+                    // The end of a crashed primary's WAL is known only after recovery, which
+                    // pg_rewind runs itself. On a standby, that recovery would write a local
+                    // checkpoint into the middle of the leader's timeline history. The same applies
+                    // to a copy that never ran, although its control file is that of a primary.
                     case UNKNOWN -> data.wasPrimaryHere() && seen.config().postgres().usePgRewind();
                 };
         if (repair && seen.knowledge().doubt().isLeaderStale(leader.view())) {
-            // Its data may be the newest there are; running, it can be compared with the others.
+            // The local data may be the most recent in the cluster. Once the server runs, it can be
+            // compared with the other members.
             return startWithoutLeader(seen, LocalKnowledge.Doubt.LEADER_IS_STALE);
         }
         if (repair) {
@@ -81,8 +83,8 @@ final class RejoinRules {
         return start(seen, leader, hopeless == null ? "" : hopeless + "; " + whyNot);
     }
 
-    /// Whether both follow another cluster, and this member has, or may have, come further on its
-    /// line than the leader.
+    /// Returns whether this is a standby cluster in which this member is, or may be, further along
+    /// the remote cluster's timeline history than the leader.
     private static boolean isOnItsWay(Observation seen, ControlData control) {
         if (Upstream.of(seen.config().remote()) == null) {
             return false;
@@ -93,8 +95,9 @@ final class RejoinRules {
                 || (there.timeline() != null && !control.timeline().isAfter(there.timeline()));
     }
 
-    /// A directory that says it was a primary's has no line of its own only when it is a copy that
-    /// never ran.
+    /// Returns the divergence result that applies to a re-clone. A directory in which a primary has
+    /// run may contain WAL of its own, so it is never treated as a mere prefix of the leader's
+    /// history. That does not apply to a copy that never ran.
     private static RewindCheck ownLine(DataDirectory.Ready data, RewindCheck check) {
         return check == RewindCheck.ON_LINE && data.wasPrimaryHere() ? RewindCheck.UNKNOWN : check;
     }
@@ -105,8 +108,10 @@ final class RejoinRules {
                 : Lsn.max(control.minRecoveryPoint(), control.checkpoint());
     }
 
-    /// @param hopeless why it will not start and its data may not be replaced; empty when it may
-    ///     start.
+    /// Starts the server as a standby, with a back-off after failures.
+    ///
+    /// @param hopeless why the server will not start and why its data may not be replaced; empty if
+    ///     it is expected to start.
     private static Decision start(Observation seen, LeaderSource leader, String hopeless) {
         LeaderSource.Target target = leader.target(seen);
         Operation.Failed failed =
@@ -138,8 +143,9 @@ final class RejoinRules {
                         : RejoinStep.STOPPED);
     }
 
-    /// A leader that cannot start its server hands over only to a running standby. If all the
-    /// others waited for it, down, the cluster would wait for ever.
+    /// Handles a leader that is not ready to serve as a source. A leader that cannot start its
+    /// server steps down only for a running standby. If all other members kept their servers down
+    /// to wait for it, the cluster would wait forever.
     private static Decision withoutSource(
             Observation seen, LeaderSource leader, DataDirectory.Ready data) {
         Member member = leader.member();
@@ -217,8 +223,8 @@ final class RejoinRules {
                     .rejoining(seen, RejoinStep.STOPPED);
         }
         if (!source.checkpointAfterPromote()) {
-            // Until then the source's control file names the old timeline, and pg_rewind would
-            // find nothing to do.
+            // Until that checkpoint, the source's control file shows the old timeline, and
+            // pg_rewind would find nothing to do.
             return StandbyRules.steady(
                     seen,
                     RuleId.REJOIN_AWAITS_LEADER,
@@ -244,13 +250,14 @@ final class RejoinRules {
         return rewind.rejoining(seen, RejoinStep.REWIND);
     }
 
-    /// pg_rewind reads from a primary: in a cluster that follows another one that is the other's.
+    /// Returns the source server for pg_rewind, which must be a primary. In a standby cluster, that
+    /// is the primary of the remote cluster.
     static Upstream primary(Observation seen, Upstream leader) {
         Upstream there = Upstream.of(seen.config().remote());
         return there == null ? leader : there;
     }
 
-    /// Whether pg_rewind against this leader, on its timeline, has failed too often.
+    /// Returns whether pg_rewind has failed too often against this leader on its current timeline.
     static boolean isRewindSpent(Observation seen, Member leader) {
         RejoinState rejoinState = seen.memory().rejoinState();
         boolean fails =
@@ -263,8 +270,8 @@ final class RejoinRules {
                         && rejoinState.rewindSpentOn().equals(leader.timeline()));
     }
 
-    /// Stops at the rung that has failed, and says what may be done; null when it is time to try
-    /// once more.
+    /// Stays at the failed rejoin stage and reports what the operator can do. Returns null when it
+    /// is time for another attempt.
     static @Nullable Decision spent(Observation seen) {
         boolean again =
                 !(seen.postgres().operation() instanceof Operation.Failed failed)
@@ -287,7 +294,8 @@ final class RejoinRules {
                 : "it does not get on";
     }
 
-    /// A pause while the last failure is fresh; null when it is time to try again.
+    /// Returns a decision to back off after a recent failure, or null when it is time for another
+    /// attempt.
     private static @Nullable Decision afterFailure(Observation seen, RuleId rule) {
         if (!(seen.postgres().operation() instanceof Operation.Failed failed)) {
             return null;

@@ -16,21 +16,24 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the memory of the way back up to date with what is seen.
+/// Updates the remembered rejoin state from each observation.
 public final class RejoinTracker {
 
-    /// What progress is watched of: the receipt of WAL, and a server that somebody else started.
+    /// The activities, other than this agent's own operations, whose progress is tracked: receiving
+    /// WAL, and a server start that this process did not initiate.
     static final String RECEIPT = "receipt";
 
     static final String START = "start";
 
-    /// Of one that somebody else is stopping, as an earlier life of the agent was, nothing shows
-    /// how far it has come.
+    /// A server stop that this process did not initiate, such as one begun by a previous run of the
+    /// agent. Nothing shows how far it has progressed.
     static final String STOP = "stop";
 
     private RejoinTracker() {}
 
-    /// @param view null when the store does not answer.
+    /// Returns the rejoin state updated with the current observation.
+    ///
+    /// @param view the current state of the DCS; null if the DCS is unreachable.
     public static RejoinState seen(
             RejoinState before,
             @Nullable ClusterView view,
@@ -109,14 +112,14 @@ public final class RejoinTracker {
         };
     }
 
-    /// Grows when either position advances. A standby asks for more WAL only after it has replayed
-    /// what it has, so replaying a backlog is progress too.
+    /// Returns a counter that grows when either position advances. A standby requests more WAL only
+    /// after it has replayed what it has, so replaying a backlog is progress too.
     private static long receivedAndReplayed(ServerStatus status) {
         return status.position().value()
                 + (status.replayed() == null ? 0 : status.replayed().value());
     }
 
-    /// Of the step that the member is at now, from 1.
+    /// Returns the number of the current attempt at the current rejoin stage, counted from 1.
     static int attempt(Observation seen) {
         int stalls = seen.memory().rejoinState().stalls();
         return 1
@@ -126,7 +129,7 @@ public final class RejoinTracker {
                         : 0);
     }
 
-    /// The step of a standby that does not stream yet.
+    /// Returns the rejoin stage of a standby that does not stream yet.
     static RejoinStep receiving(Observation seen) {
         boolean fromArchive =
                 seen.postgres().recoveryProgress().restores()
@@ -134,7 +137,8 @@ public final class RejoinTracker {
         return fromArchive ? RejoinStep.RESTORE : RejoinStep.STREAM;
     }
 
-    /// Null for an operation that is no part of the way back.
+    /// Returns the rejoin stage to which an operation belongs, or null if it is not part of a
+    /// rejoin.
     static @Nullable RejoinStep ofOperation(Operation.Kind kind) {
         return switch (kind) {
             case START_AS_STANDBY -> RejoinStep.STREAM;

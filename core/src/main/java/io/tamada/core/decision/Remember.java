@@ -3,28 +3,30 @@ package io.tamada.core.decision;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.wal.Timeline;
 
-/// What a rule wants remembered for the turns that follow, because the world will not show it.
-/// {@link Memory#after} takes it in.
+/// A fact that a rule wants to keep for later cycles because it cannot be observed. [Memory#after]
+/// applies it.
 public sealed interface Remember {
 
-    /// Where the member stands on its way back. A decision that says nothing of it ends the note.
+    /// The member's current rejoin stage. A decision without this entry clears the rejoin note.
     record Rejoin(RejoinNote note) implements Remember {}
 
-    /// The member's WAL has left the line of the leader, who is on this timeline.
+    /// The member's WAL has diverged from the leader, which is on the given timeline.
     record Diverged(Timeline leaders) implements Remember {}
 
-    /// The member made room for another leader, once the plan is done: it joins no race for a ttl.
+    /// The member stepped down in favor of another leader, so it stays out of leader races for one
+    /// `ttl`. This applies only if the plan succeeds.
     record MadeRoom() implements Remember {}
 
-    /// What was under way got no further and was called off, once the plan is done.
+    /// A stalled operation was aborted. This applies only if the plan succeeds.
     record CalledOff() implements Remember {}
 
-    /// The data directory will never stream, once the plan is done.
+    /// The server will never be able to stream with this data directory. This applies only if the
+    /// plan succeeds.
     record Hopeless(String reason) implements Remember {}
 
-    /// How far this leader is with a request for another one.
+    /// This leader's progress with a switchover or failover request.
     record Request(Switchover begun) implements Remember {}
 
-    /// How far this member is with an order.
+    /// This member's progress with a restart or reinitialize request.
     record Order(OrderProgress progress) implements Remember {}
 }

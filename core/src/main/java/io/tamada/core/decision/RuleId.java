@@ -1,9 +1,9 @@
 package io.tamada.core.decision;
 
-/// The rules, by chapter. The code is an interface: it stands in logs, metrics, `/cluster` and
-/// bug reports. A number is never reused.
+/// The rules, grouped by situation. A rule code is a public interface, because it appears in logs,
+/// metrics, `/cluster` and bug reports. A code is never reused.
 public enum RuleId {
-    // S1: the store does not answer.
+    // S1: The DCS is unreachable.
     STORE_AWAITED_AT_START("S110", "waiting for the store to answer for the first time"),
     STORE_SILENT_LEASE_GOOD("S120", "the store does not answer; the lease is still good"),
     STORE_SILENT_DEADLINE_REACHED("S130", "the store does not answer and the lease runs out"),
@@ -13,7 +13,7 @@ public enum RuleId {
     FAILSAFE_ASKS("S170", "the store does not answer: asking the others for their consent"),
     FAILSAFE_KEEPS("S175", "the store does not answer; all the others consent to this leader"),
 
-    // M2: maintenance.
+    // M2: The cluster is paused for maintenance.
     PAUSED_LEADER("M210", "paused; keeping the lease"),
     PAUSED_LEADER_WITHOUT_PRIMARY("M220", "paused; the leader's server is no primary"),
     PAUSED_MEMBER("M230", "paused; nothing is done by itself"),
@@ -22,13 +22,13 @@ public enum RuleId {
     PAUSE_ENDS("M250", "the time of the pause is over: ending it"),
     PAUSE_OUTLASTS_ITS_TIME("M260", "the time of the pause is over, but it cannot be ended yet"),
 
-    // O3: an operation is under way.
+    // O3: An operation is running.
     OPERATION_RUNNING("O310", "an operation is running"),
     OPERATION_RUNNING_AS_LEADER("O320", "an operation is running; keeping the lease"),
     OPERATION_AGAINST_LOST_LEASE("O330", "becoming primary without the lease is called off"),
     OPERATION_STOP_HANGS("O340", "the stop does not get on: ending the server at once"),
 
-    // B4: the cluster or this member's data does not exist yet.
+    // B4: The cluster or this member's data does not exist yet.
     BOOTSTRAP_CLAIM("B410", "nobody has begun this cluster: claiming the right to run initdb"),
     BOOTSTRAP_INITDB("B420", "creating the first instance"),
     BOOTSTRAP_FAILED("B430", "creating the first instance has failed"),
@@ -42,7 +42,7 @@ public enum RuleId {
     COPY_WITHOUT_LEADER("B492", "no data and no leader: making a copy by a method that needs none"),
     CLONE_FROM_STANDBY("B491", "no data yet: cloning from a standby with the tag clonefrom"),
 
-    // R5: there is data, but no server.
+    // R5: The member has data, but its server is not running.
     FOREIGN_SYSTEM("R510", "the data directory belongs to another cluster"),
     UNUSABLE_DIRECTORY("R520", "the data directory cannot be used"),
     LEADER_RESTART_IN_PLACE("R530", "the leader's server has ended: starting it in place"),
@@ -66,7 +66,7 @@ public enum RuleId {
             "R590", "no leader: starting as a standby to see how far the data reaches"),
     ADOPT_STOPPED_INSTANCE("R595", "adopting a stopped instance as the first of its cluster"),
 
-    // L6: we hold the lease.
+    // L6: This member holds the leader lock.
     LEADER_STEADY("L610", "leading"),
     LEADER_PROMOTES("L620", "holding the lease: promoting"),
     LEADER_SERVER_SILENT("L630", "holding the lease; the server does not answer"),
@@ -83,7 +83,7 @@ public enum RuleId {
     LEADER_STORAGE_HANDS_OVER("L698", "the leader's storage fails: handing over"),
     LEADER_STORAGE_ALONE("L699", "the leader's storage fails and nobody can take over: going on"),
 
-    // C10: synchronous replication, of a leader.
+    // C10: The leader manages synchronous replication.
     SYNC_PUBLISHES("C1010", "recording who may take over without losing a commit"),
     SYNC_SETS_NAMES("C1020", "telling the server whom its commits wait for"),
     SYNC_CATCHES_UP("C1030", "waiting until those whom commits wait for have everything"),
@@ -98,7 +98,7 @@ public enum RuleId {
 
     SYNC_SERVER_DIED("C1095", "the synchronous leader's server has died: handing over"),
 
-    // E7: there is no leader.
+    // E7: There is no leader.
     RACE_WON_BY_RIGHT("E710", "no leader and nothing speaks against us: taking the lease"),
     RACE_PRIMARY_CONTINUES("E720", "no leader and we run as primary: taking the lease"),
     RACE_NOT_OURS("E730", "no leader, but we may not lead"),
@@ -113,7 +113,7 @@ public enum RuleId {
 
     RACE_LEFT_TO_OTHERS("E780", "this member has just handed over: the others go first"),
 
-    // F8: another member leads.
+    // F8: Another member is the leader.
     FOLLOWING("F810", "following the leader"),
     DEPOSED_PRIMARY_STOPS("F820", "another member leads: stopping our primary at once"),
     FOLLOW_NEW_LEADER("F830", "pointing the standby at the leader"),
@@ -128,7 +128,7 @@ public enum RuleId {
     STANDBY_GETS_NOTHING("F884", "the standby does not get on: starting it anew"),
     STANDBY_LOGINS_FAIL("F885", "the standby does not accept new logins: restarting it"),
 
-    // K12: replication slots. The turn is the usual one, with this besides.
+    // K12: Replication slots are maintained in addition to the normal work of the cycle.
     SLOT_UNKNOWN("K1210", "dropping a slot that nobody claims"),
     SLOT_EXPIRED("K1220", "dropping the slot of a member absent for member_slots_ttl"),
     SLOT_OVER_BUDGET("K1230", "dropping a slot that holds back more WAL than it may"),
@@ -138,7 +138,7 @@ public enum RuleId {
     SLOT_UNSAFE("K1270", "dropping a copy of a logical slot that may lack what it needs"),
     SLOT_COPIED("K1280", "restarting the standby with copies of the leader's logical slots"),
 
-    // X9: shutting down.
+    // X9: The agent is shutting down.
     SHUTDOWN_STOPS_SERVER("X910", "shutting down: stopping the server"),
     SHUTDOWN_STOP_HANGS(
             "X915", "shutting down: the stop does not get on: ending the server at once"),
@@ -146,7 +146,7 @@ public enum RuleId {
     SHUTDOWN_COMPLETE("X930", "shut down"),
     SHUTDOWN_IN_PAUSE("X940", "shutting down in pause: the server and the lease stay"),
 
-    // T11: somebody asks for another leader.
+    // T11: A switchover or failover was requested.
     SWITCHOVER_PREPARES("T1110", "another leader is asked for: writing a checkpoint first"),
     POOLERS_PAUSE("T1115", "a stop is planned: pausing the poolers first"),
     SWITCHOVER_STOPS("T1120", "another leader is asked for: stopping the server"),
@@ -155,7 +155,7 @@ public enum RuleId {
     REQUESTED_TAKES_OVER("T1150", "no leader, and this member is asked to lead: taking the lease"),
     REQUESTED_AWAITED("T1160", "no leader, and another member is asked to lead: waiting for it"),
 
-    // V12: somebody asks for something to be done to this member's server.
+    // V12: A restart or reinitialization of this member was requested.
     RESTART_PREPARES("V1210", "a restart is asked for: writing a checkpoint first"),
     RESTART_REFUSED("V1215", "a restart is asked for, and would cut transactions off: refusing it"),
     RESTART_STOPS("V1220", "a restart is asked for: stopping the server"),
@@ -165,7 +165,7 @@ public enum RuleId {
     PAUSED_STANDBY_STARTS(
             "V1260", "what this agent has stopped or copied in pause comes back as a standby"),
 
-    // Y13: the cluster follows another one.
+    // Y13: The cluster is a standby cluster that follows a remote cluster.
     STANDBY_LEADER("Y1310", "leading a standby cluster"),
     STANDBY_LEADER_FOLLOWS("Y1320", "leading a standby cluster: following another server"),
     STANDBY_LEADER_REWINDS(

@@ -1,8 +1,9 @@
 package io.tamada.core.decision;
 
-/// What the operator wants of this agent.
+/// Whether the operator wants this agent to keep running or to shut down.
 public enum RunMode {
     RUN,
-    /// SIGTERM: stop PostgreSQL in order, hand over, end.
+    /// The agent has received SIGTERM. It shuts PostgreSQL down cleanly, releases the leader lock
+    /// and exits.
     SHUT_DOWN
 }

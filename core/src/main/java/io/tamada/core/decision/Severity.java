@@ -1,14 +1,15 @@
 package io.tamada.core.decision;
 
-/// How loudly a decision is to be told. What belongs to an orderly life (starts, stops, planned
-/// changes of the leader, restarts, a pause) is never a warning: who is woken by warnings must be
-/// able to believe them.
+/// The severity with which a decision is reported. Normal operations, such as starts, stops,
+/// switchovers, restarts and pauses, never cause a warning, because an operator who is paged for
+/// warnings must be able to trust them.
 public enum Severity {
-    /// Told, and no reason to look.
+    /// The decision is reported, but it needs no attention.
     ORDINARY,
-    /// Belongs to an orderly change for a moment; when it lasts somebody has to look.
+    /// The state is normal for a moment during a planned change, but it needs attention if it
+    /// persists.
     GRAVE_WHEN_IT_LASTS,
-    /// A primary is ended or given up, data are left behind or replaced, or commits wait.
+    /// A primary is stopped or steps down, data is discarded or replaced, or commits are blocked.
     GRAVE;
 
     public static Severity of(RuleId rule) {

@@ -8,8 +8,9 @@ import io.tamada.core.time.Monotonic;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Ending in order: the server goes down while the lease is still renewed, and only a server that
-/// is known to be down gives the lease away. The other way round two primaries would meet.
+/// The rules for a clean shutdown of the agent. The server is stopped while the lease is still
+/// being renewed, and the leader lock is released only when the server is known to be down. The
+/// opposite order could produce two primaries.
 final class ShutdownRules {
 
     private ShutdownRules() {}
@@ -28,7 +29,7 @@ final class ShutdownRules {
             String hangs = SlowStop.why(seen);
             StopMode mode = hangs == null ? stopMode(seen) : StopMode.IMMEDIATE;
             Action stop = Plans.instance(new PostgresCommand.Stop(mode));
-            // The stop comes first: it must not wait for an answer of the store.
+            // The stop comes first, because it must not wait for a response from the DCS.
             List<Action> plan = new ArrayList<>();
             plan.add(stop);
             if (storeAnswers) {
@@ -45,7 +46,8 @@ final class ShutdownRules {
                     Plans.handOver(seen, RuleId.SHUTDOWN_HANDS_OVER.sentence()),
                     Plans.AT_ONCE);
         }
-        // The farewell comes last: whether it can be said or not, the agent ends.
+        // The final member record is published last, so that the agent exits even if that write
+        // fails.
         List<Action> plan = new ArrayList<>();
         plan.add(new Action.Exit(0, RuleId.SHUTDOWN_COMPLETE.sentence()));
         if (storeAnswers) {
@@ -54,8 +56,8 @@ final class ShutdownRules {
         return new Decision(RuleId.SHUTDOWN_COMPLETE, "", plan, Plans.AT_ONCE);
     }
 
-    /// Fast, unless the lease would run out under a server that takes its time, or somebody else
-    /// may lead already.
+    /// Returns the shutdown mode. It is fast, unless the lease could expire during a slow shutdown
+    /// of a primary, or another member may be the leader already.
     private static StopMode stopMode(Observation seen) {
         boolean late =
                 switch (seen.lease()) {

@@ -9,8 +9,8 @@ import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.Operation;
 import io.tamada.core.time.Monotonic;
 
-/// Where are we? The order of the questions in `of` is the order of safety: what is asked earlier
-/// decides whatever the later answers would be.
+/// Classifies an observation, which selects the rules that apply. The checks in [#of] are ordered
+/// by their importance for safety: an earlier check decides, whatever the later checks would find.
 sealed interface Situation {
 
     record ShuttingDown() implements Situation {}
@@ -45,8 +45,8 @@ sealed interface Situation {
         if (view == null) {
             return new StoreSilent();
         }
-        // A pause that only our own record knows does not hold up a cluster that is being begun, as
-        // after pg_upgrade: nobody could end it.
+        // A pause that is known only from the local record does not block the bootstrap of a
+        // cluster, for example after pg_upgrade. There would be no way to end that pause.
         boolean isNew =
                 seen.postgres().isDown()
                         && seen.postgres().directory() instanceof DataDirectory.Ready data
@@ -73,8 +73,9 @@ sealed interface Situation {
                 : new WithoutData(view, directory);
     }
 
-    /// Whether initdb took longer here than the claim lasted, so that another member creates the
-    /// cluster, or has. What was made here is in the way then, and holds nothing.
+    /// Returns whether the local initdb outlasted the claim, so that another member is creating the
+    /// cluster or has created it. The local instance then contains no user data and can be
+    /// replaced.
     private static boolean isOvertaken(
             Observation seen, ClusterView view, DataDirectory.Ready ready) {
         return ready.unused()

@@ -22,13 +22,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Looks after slots in the usual turns of a primary and of a standby. A slot that is dropped gives
-/// the turn its name, so that it is told.
+/// Maintains replication slots during the normal cycles of a primary or a standby. If a slot is
+/// dropped, the cycle is reported under the rule for that drop, so that operators see it.
 final class SlotRules {
 
     private SlotRules() {}
 
-    /// The usual turn, and what the slots want; any other turn as it is.
+    /// Adds slot maintenance to a normal cycle. Any other decision is returned unchanged.
     static Decision besides(Observation seen, Decision usual) {
         ClusterView view = seen.view();
         ServerStatus status = seen.postgres().status();
@@ -61,15 +61,16 @@ final class SlotRules {
         return decision.planning(Plans.instance(new PostgresCommand.AskSlots(leader)));
     }
 
-    /// Copying slots restarts the standby, which resumes a paused replay and cancels the query that
-    /// replay waits for. An apply delay survives a restart.
+    /// Returns whether copying slots would interrupt a deliberate wait of WAL replay. Copying
+    /// restarts the standby, which resumes a paused replay and cancels the query that replay waits
+    /// for. An apply delay survives a restart.
     private static boolean wouldEndReplayWait(ServerStatus status) {
         return status.replayWaitsOnPurpose()
                 && status.replayWait() != ServerStatus.ReplayWait.APPLY_DELAY;
     }
 
-    /// What a standby asks its leader while it may change nothing: a copy that is not known to be
-    /// good when the leader dies is lost.
+    /// Returns the query for the leader's slots, which a standby sends even while it may change
+    /// nothing. A slot copy that is not known to be valid when the leader fails is lost.
     static List<Action> questions(Observation seen) {
         ClusterView view = seen.view();
         ServerStatus status = seen.postgres().status();
@@ -82,9 +83,9 @@ final class SlotRules {
                 : List.of();
     }
 
-    /// Where commits wait for standbys, those restart one after the other, as they replace their
-    /// data: another one can be waited for meanwhile. Alone, a standby keeps its place on the list
-    /// and need not ask.
+    /// Returns whether standbys must restart one at a time, under the rebuild lock. In synchronous
+    /// mode, this lets commits wait for another standby in the meantime. A standby that has no such
+    /// replacement stays in the `sync` key and does not need the lock.
     private static boolean areCommitsAwaited(Observation seen, ClusterView view) {
         if (view.sync() == null || !seen.config().synchronous().isOn()) {
             return false;
@@ -105,9 +106,11 @@ final class SlotRules {
                 && !view.rebuilding().equals(seen.self().name());
     }
 
-    /// Before a promotion: copies that may lack rows of the catalog must not be there when clients
-    /// can use them. One that lacks WAL would serve nobody and hold back all that is written: gone,
-    /// it is told as one that was left behind.
+    /// Returns the steps that drop unsafe slot copies before a promotion.
+    ///
+    /// A copy that may lack catalog rows must be gone before clients can use it. A copy that lacks
+    /// WAL would be useless and would retain all WAL that is written from then on. Once dropped, it
+    /// is reported as a slot that did not survive the failover.
     static List<Action> dropsBeforePromotion(Observation seen, ServerStatus status) {
         List<Action> drops = new ArrayList<>();
         SortedSet<String> unsafe = new TreeSet<>(seen.memory().slots().copies().inDoubt().keySet());
@@ -120,8 +123,8 @@ final class SlotRules {
         return drops;
     }
 
-    /// Starts a standby, with copies of the leader's logical slots where it should have them. A
-    /// start that has failed is tried without.
+    /// Starts a standby, with copies of the leader's logical slots if it should have them. After a
+    /// failed start, the next attempt is made without the copies.
     static Action start(Observation seen, LeaderSource leader, @Nullable Upstream upstream) {
         Upstream from = leader.upstream();
         SortedMap<String, Logical> slots =
@@ -138,7 +141,7 @@ final class SlotRules {
                         : new PostgresCommand.CopySlots(from, upstream, slots));
     }
 
-    /// The slots that are missing, made or moved along; none is dropped.
+    /// Returns the steps that create missing slots or advance existing slots. No slot is dropped.
     static List<Action> creations(Observation seen, ClusterView view, ServerStatus status) {
         List<Action> plan = new ArrayList<>();
         for (PostgresCommand command : SlotPlan.of(facts(seen, view, status)).commands()) {
@@ -149,7 +152,7 @@ final class SlotRules {
         return plan;
     }
 
-    /// What the leader has to say of its position and its slots.
+    /// Returns the WAL position and the slots that the leader publishes in the `status` key.
     static ClusterStatus status(
             Observation seen, ClusterView view, ServerStatus status, Lsn written) {
         return SlotPlan.status(facts(seen, view, status), written);

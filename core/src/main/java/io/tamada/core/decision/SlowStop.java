@@ -6,25 +6,31 @@ import io.tamada.core.postgres.Operation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// When a fast stop has had its time. All the while that a primary stops nobody can write, nor take
-/// over: the lease is renewed until the server is known to be down. A standby keeps nobody waiting
-/// and loses nothing when it ends at once; it gets the patience of every other operation.
+/// Decides when a fast shutdown has taken too long.
 ///
-/// A fast stop has two parts. First the sessions end, which they do within moments of being told,
-/// unless one stands still or hangs in the kernel; the walsenders have to hear of it as well, which
-/// they do not while their standby or subscriber takes nothing. Before that the checkpoint does not
-/// begin. The second part, the checkpoint and what standbys still have to receive, takes as long as
-/// the disk and the network need: interrupting it would make the next start longer and may lose
-/// what was not sent, so only `primary_stop_timeout` bounds it, which holds, as Patroni has it,
-/// where commits are synchronous.
+/// While a primary shuts down, no client can write and no member can take over, because the lease
+/// is renewed until the server is known to be down. A standby blocks no writes and loses nothing in
+/// an immediate shutdown, so it gets the same timeout as any other operation.
+///
+/// A fast shutdown has two phases. In the first phase, the sessions end. That takes only moments,
+/// unless a backend is frozen or hangs in the kernel. The WAL senders must also react, which they
+/// do not do while their standby or subscriber reads nothing. The shutdown checkpoint does not
+/// begin until this phase is over.
+///
+/// In the second phase, the checkpoint is written and the standbys receive the remaining WAL. That
+/// takes as long as the disk and the network need. An interruption would lengthen the next start
+/// and could lose WAL that was not sent. This phase is therefore limited only by
+/// `primary_stop_timeout`, which, as in Patroni, applies only in synchronous mode.
 final class SlowStop {
 
-    /// Ends sessions that do anything at all, and leaves a failover below half a minute.
+    /// The timeout of the first phase. It is long enough for any responsive session to end, and
+    /// short enough to keep a failover under 30 seconds.
     static final Duration SESSIONS_END = Duration.ofSeconds(15);
 
     private SlowStop() {}
 
-    /// Why what remains of the server has to end at once; null when it may go on stopping.
+    /// Returns why the server must now be stopped in immediate mode, or null if the shutdown may
+    /// continue.
     static @Nullable String why(Observation seen) {
         if (!(seen.postgres().operation() instanceof Operation.Running(var kind, var since, _))
                 || kind != Operation.Kind.STOP

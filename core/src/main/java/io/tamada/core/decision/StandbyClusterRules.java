@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// We hold the lease of a cluster that follows another one: its leader is a standby. Nothing is
-/// promoted here, and a primary steps down.
+/// The rules for the leader of a standby cluster, which follows a remote cluster. The leader's
+/// server is a standby. No server is promoted, and a running primary is demoted.
 final class StandbyClusterRules {
 
     private StandbyClusterRules() {}
 
-    /// For a server that answers.
+    /// Returns the decision for a leader whose server responds.
     static Decision answering(
             Observation seen, Situation.Leading leading, RemoteSource remote, ServerStatus status) {
         if (!status.inRecovery()) {
@@ -34,7 +34,7 @@ final class StandbyClusterRules {
         }
         ClusterView view = leading.view();
         if (!(view.initialization() instanceof Initialization.Done)) {
-            // The roles came with the copy.
+            // The roles were copied with the data from the remote cluster.
             return LeaseHolderRules.complete(
                     seen, view, leading.data(), LeaseHolderRules.Roles.PROVIDED);
         }
@@ -53,7 +53,8 @@ final class StandbyClusterRules {
         if (diverged != null) {
             return diverged;
         }
-        // Whose history it has decides whether it may be followed.
+        // The upstream is not changed until the remote server has responded, because its timeline
+        // history decides whether it can be followed.
         boolean isUnasked =
                 Upstream.of(remote) != null && !status.streaming() && !hasAnswered(seen);
         boolean follows = isUnasked || Objects.equals(Upstream.of(remote), status.upstream());
@@ -87,8 +88,8 @@ final class StandbyClusterRules {
         return there != null && there.answers();
     }
 
-    /// What was a primary may have written what the other cluster never had. Null when it may
-    /// start.
+    /// Checks a stopped server for divergence, because a former primary may have WAL that the
+    /// remote cluster never had. Returns null if the server may start.
     private static @Nullable Decision beforeStart(
             Observation seen, DataDirectory.Ready data, RemoteSource remote) {
         Upstream upstream = Upstream.of(remote);
@@ -126,8 +127,8 @@ final class StandbyClusterRules {
         return rewind(seen, remote, upstream);
     }
 
-    /// pg_rewind against the other cluster, until it has failed too often. Also for a member that
-    /// does not lead, where nobody does.
+    /// Runs pg_rewind against the remote cluster, until it has failed too often. A member that is
+    /// not the leader also uses this method when there is no leader.
     static Decision rewind(Observation seen, RemoteSource remote, Upstream upstream) {
         Operation.Failed failed =
                 seen.postgres().operation() instanceof Operation.Failed f
@@ -156,8 +157,9 @@ final class StandbyClusterRules {
                 Plans.loopWait(seen));
     }
 
-    /// A standby that does not stream, because its WAL is not the other cluster's. Null when that
-    /// is not known.
+    /// Handles a standby that does not stream because it has diverged from the remote cluster.
+    /// Returns null if no divergence is known, or if the standby needs a rewind and `use_pg_rewind`
+    /// is off.
     private static @Nullable Decision diverged(
             Observation seen, ServerStatus status, RemoteSource remote) {
         RecoveryProgress.Remote there = seen.postgres().recoveryProgress().remote();
@@ -165,7 +167,7 @@ final class StandbyClusterRules {
             return null;
         }
         if (isFork(status, there)) {
-            // Streaming would mix the two.
+            // The standby is disconnected, because streaming would mix the two histories.
             return forked(
                     seen,
                     remote,
@@ -184,7 +186,8 @@ final class StandbyClusterRules {
                 : null;
     }
 
-    /// Two promotions have taken the same number, each on its own site.
+    /// Returns whether this cluster and the remote cluster each had a promotion that took the same
+    /// timeline number.
     private static boolean isFork(ServerStatus status, RecoveryProgress.Remote there) {
         List<TimelineHistory.Entry> ours = status.history().entries();
         List<TimelineHistory.Entry> theirs = there.history().entries();
@@ -210,8 +213,9 @@ final class StandbyClusterRules {
         return trouble == null ? "" : ": " + trouble.reason();
     }
 
-    /// Nothing has to be stopped: whoever takes the key follows the other cluster from then on, and
-    /// this member follows it.
+    /// Carries out a switchover, or returns null if none is due. No server has to be stopped: the
+    /// member that acquires the leader lock follows the remote cluster from then on, and this
+    /// member follows the new leader.
     private static @Nullable Decision handsOver(
             Observation seen, ClusterView view, ServerStatus status) {
         FailoverRequest request = SwitchoverRules.due(seen, view);
@@ -228,7 +232,7 @@ final class StandbyClusterRules {
                 : SwitchoverRules.cleared(seen, request, impossible);
     }
 
-    /// For a server that is down.
+    /// Returns the decision for a leader whose server is down.
     static Decision start(Observation seen, DataDirectory.Ready data, RemoteSource remote) {
         if (seen.postgres().operation() instanceof Operation.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);

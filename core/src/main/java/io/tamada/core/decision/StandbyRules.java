@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Another member holds the lease: stop being a primary at once, and follow.
+/// The rules for a member while another member holds the leader lock. A local primary is stopped
+/// immediately, and a standby follows the leader.
 final class StandbyRules {
 
-    /// How often a standby that does not stream is looked at.
+    /// The polling interval for a standby that does not stream.
     static final Duration UNSETTLED = Duration.ofSeconds(1);
 
-    /// It does not ask for a lease, nor wait for one.
+    /// The reason for stopping a recovering backup. Such a server promotes itself without acquiring
+    /// or waiting for the leader lock.
     static final String BACKUP_RECOVERS =
             "a backup recovers here, and would become a primary by itself: stopping it";
 
@@ -131,15 +133,15 @@ final class StandbyRules {
                     Plans.alive(seen),
                     Plans.loopWait(seen));
         }
-        // Where no commit waits for a standby, nobody believes what it says of its position.
+        // If no commit waits for a standby, nothing relies on the position that it reports.
         boolean isWaitedFor = seen.config().synchronous().isOn() && seen.config().remote() == null;
         if (check == RewindCheck.UNKNOWN
                 && target.upstream() != null
                 && (isWaitedFor || status.replaysOwn() || !leader.isMute(seen))) {
             return awaitsHistory(seen, leader);
         }
-        // Asking for the upstream it has already makes the WAL receiver try again at once, instead
-        // of after wal_retrieve_retry_interval.
+        // Setting the same upstream again makes the WAL receiver retry at once, instead of after
+        // `wal_retrieve_retry_interval`.
         Trouble trouble = seen.postgres().recoveryProgress().trouble();
         return new Decision(
                         right ? RuleId.FOLLOWING : target.pointing(leader),
@@ -155,8 +157,9 @@ final class StandbyRules {
                 .rejoining(seen, target.upstream() == null ? null : RejoinTracker.receiving(seen));
     }
 
-    /// The standby connects to its upstream by itself when replay needs more WAL. A restart would
-    /// not end an apply delay, and would cancel a pause or the conflicting query.
+    /// Leaves a standby alone while its replay waits deliberately. The standby connects to its
+    /// upstream by itself when replay needs more WAL. A restart would not end an apply delay, and
+    /// would cancel a pause or the conflicting query.
     private static Decision whileReplayWaits(
             Observation seen, LeaderSource.Target target, ServerStatus status) {
         return new Decision(
@@ -166,16 +169,19 @@ final class StandbyRules {
                 Plans.loopWait(seen));
     }
 
-    /// What is known of the trouble may be of a former upstream.
+    /// Returns whether the known problem concerns the current upstream. It may have been recorded
+    /// for a former upstream.
     private static boolean isRefusedBy(LeaderSource.Target target, @Nullable Trouble trouble) {
         return trouble != null
                 && target.upstream() != null
                 && trouble.reason().startsWith(target.upstream().toString());
     }
 
-    /// A standby that has more of a former timeline than the leader connects all the same, and what
-    /// it says of its position there is taken for a confirmation of the leader's commits. Nobody is
-    /// pointed at a leader before it is known that its line goes on from what is here.
+    /// Waits until the leader's timeline history is known to continue from the local WAL, before
+    /// the standby is pointed at the leader.
+    ///
+    /// A standby that has more WAL of an earlier timeline than the leader can still connect. The
+    /// position that it reports would then be mistaken for a confirmation of the leader's commits.
     static Decision awaitsHistory(Observation seen, LeaderSource leader) {
         return new Decision(
                 RuleId.REJOIN_AWAITS_LEADER,
@@ -194,7 +200,8 @@ final class StandbyRules {
                 .remembering(new Remember.CalledOff());
     }
 
-    /// It serves readers, old as its data are, so it runs on until its data may be replaced.
+    /// Handles a standby that cannot catch up. It still serves read-only queries, although its data
+    /// is old, so it keeps running until its data may be replaced.
     private static Decision standbyStall(
             Observation seen,
             LeaderSource leader,
@@ -202,7 +209,8 @@ final class StandbyRules {
             ServerStatus status,
             String hopeless) {
         Timeline timeline = leader.timeline();
-        // One that does not stream is taken off the list by the leader, when its turn has come.
+        // A standby that does not stream is removed from the `sync` key by the leader once the
+        // standby holds the rebuild lock.
         boolean counted = status.streaming() && CopyPlan.whyCounts(seen, leader.view()) != null;
         String whyNot =
                 timeline == null || counted

@@ -11,22 +11,22 @@ import io.tamada.core.rejoin.RejoinState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a standby will get no further from its own data, and why.
+/// Detects that a standby cannot make progress from its own data, and explains why.
 final class StandbyStall {
 
-    /// WAL that is gone from the upstream does not come back; asked this long after, it was no
-    /// mistake.
+    /// WAL that the upstream has removed does not come back. If the error persists for this long,
+    /// it was not transient.
     static final Duration GONE_PATIENCE = Duration.ofSeconds(10);
 
-    /// A server that was started anew so often and still gets nothing has something wrong in it.
+    /// A server that was restarted this many times and still receives no WAL is considered broken.
     static final int STALL_ATTEMPTS = 2;
 
-    /// A server that fails to start so often will not.
+    /// A server that fails to start this many times is not expected to start.
     static final int START_ATTEMPTS = 3;
 
     private StandbyStall() {}
 
-    /// A running standby that only a new copy can help; null when it may go on.
+    /// Returns why only a re-clone can help a running standby, or null if the standby may continue.
     static @Nullable String hopeless(Observation seen, ClusterView view, ServerStatus status) {
         RejoinState rejoinState = seen.memory().rejoinState();
         Duration patience = seen.config().rejoin().patience();
@@ -56,7 +56,7 @@ final class StandbyStall {
                 : null;
     }
 
-    /// A running standby that does not move, for no reason that is known.
+    /// Returns whether a running standby makes no progress although no cause is known.
     static boolean getsNothing(Observation seen, ClusterView view, ServerStatus status) {
         Progress progress = seen.memory().rejoinState().progress();
         return progress != null
@@ -70,7 +70,7 @@ final class StandbyStall {
                 && progress.isStalled(seen.now(), replayTimeout(seen));
     }
 
-    /// A server that is down and that only a new copy can help; null when it may be started.
+    /// Returns why only a re-clone can help a stopped server, or null if the server may be started.
     static @Nullable String unstartable(Observation seen) {
         RejoinState rejoinState = seen.memory().rejoinState();
         if (rejoinState.hopeless() != null) {
@@ -95,7 +95,7 @@ final class StandbyStall {
                 : 0;
     }
 
-    /// Whether what is under way has not moved for too long.
+    /// Returns whether the current operation, start or stop has made no progress for too long.
     static boolean isStalled(Observation seen) {
         Progress progress = seen.memory().rejoinState().progress();
         if (progress == null || progress.isOf(RejoinTracker.RECEIPT)) {
@@ -109,8 +109,8 @@ final class StandbyStall {
                 seen.now(), replays ? replayTimeout(seen) : seen.config().rejoin().patience());
     }
 
-    /// How long replay may stand still. A standby that the agent cannot query does not report that
-    /// it waits for `recovery_min_apply_delay`, so the delay is always added.
+    /// Returns how long replay may make no progress. A standby that the agent cannot query does not
+    /// report that it waits for `recovery_min_apply_delay`, so the delay is always added.
     private static Duration replayTimeout(Observation seen) {
         return seen.config()
                 .rejoin()

@@ -12,23 +12,24 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's own storage fails. A slow disk is no reason to change the leader, a dead one is:
-/// what lies between is `storage_timeout`. Without anybody to take over, a primary that can only be
-/// read is better than none.
+/// The rules for a leader whose storage fails. A slow disk does not justify a failover, but a dead
+/// disk does, and `storage_timeout` separates the two. If no member can take over, the primary
+/// keeps running, because a primary that can only be read is better than none.
 ///
-/// From the decision to stop until the server is known to be down the lease is not renewed: the
-/// processes of a hung disk cannot be ended, and then the lease runs out as that of a dead node
-/// does. What they had in hand they cannot finish, because SIGKILL is the first thing they meet
-/// when the disk comes back.
+/// The lease is not renewed between the decision to stop and the moment when the server is known to
+/// be down. Processes that are blocked on a hung disk cannot be killed, so the lease then expires
+/// as it does for a dead node. Those processes cannot complete their pending work, because SIGKILL
+/// takes effect as soon as the disk responds again.
 final class StorageRules {
 
-    /// Trouble counts from when this agent has looked at it for so long: after a pause of the
-    /// whole machine every write that was under way looks late at first.
+    /// This agent must have observed a problem for this long before it acts. After the whole
+    /// machine was frozen, every write that was in progress appears to be late at first.
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
     private StorageRules() {}
 
-    /// What a leader does about its storage; null when that is no reason to give up the lead.
+    /// Returns the leader's reaction to a storage failure, or null if there is no reason to step
+    /// down.
     static @Nullable Decision decide(Observation seen, ClusterView view) {
         String trouble = seen.postgres().storage().whyNoPrimary();
         if (trouble == null
@@ -55,13 +56,15 @@ final class StorageRules {
                 Plans.SOON);
     }
 
-    /// The trouble that a leader only reports, because nobody can take over; null when there is
-    /// none.
+    /// Returns the storage problem that the leader only reports because no member can take over, or
+    /// null if there is none.
     static @Nullable String borne(Observation seen) {
         return isReason(seen) ? seen.postgres().storage().trouble() : null;
     }
 
-    /// How soon a leader looks again: trouble becomes a reason by the passing of time alone.
+    /// Shortens the time until the leader's next cycle while a storage problem is observed. The
+    /// problem becomes a reason to step down just by lasting, and no event would wake the HA loop
+    /// for that.
     static Decision watchful(Observation seen, Decision decision) {
         boolean mayBecomeReason =
                 seen.lease() instanceof LeaderLease.Held
@@ -87,7 +90,7 @@ final class StorageRules {
         if (since == null || seenAt == null || timeout.isZero()) {
             return false;
         }
-        // A server that has ended on a storage that refuses writes is no false alarm.
+        // If the server has exited and the storage rejects writes, this is not a false alarm.
         boolean endedOfIt = seen.postgres().isDown() && storage.refusesWrites();
         return Plans.passed(seen, seenAt, CONFIRMATION)
                 && (endedOfIt || Plans.passed(seen, since, timeout));

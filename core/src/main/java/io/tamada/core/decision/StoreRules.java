@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The store does not answer. A silent store is no reason to stop anything while the lease is
-/// good, and the passing of the deadline is reason enough, whoever is to blame.
+/// The rules that apply while the DCS is unreachable. Nothing is stopped while the lease is still
+/// valid. Once the deadline is reached, the primary is stopped, whatever caused the outage.
 final class StoreRules {
 
     private StoreRules() {}
@@ -46,8 +46,8 @@ final class StoreRules {
                     Plans.SOON);
         }
         if (seen.postgres().isDown() && seen.now().isAtOrAfter(demoteBy)) {
-            // What is left of the lease is of no use to a server that was stopped on account of it;
-            // readers need not wait for its end.
+            // The rest of the lease is useless to a server that was stopped because of the
+            // deadline. Read-only clients need not wait for the lease to expire.
             return withoutLease(seen, because);
         }
         if (FailsafePlans.isPossible(seen)) {
@@ -56,8 +56,9 @@ final class StoreRules {
         return new Decision(RuleId.STORE_SILENT_LEASE_GOOD, because, List.of(), Plans.SOON);
     }
 
-    /// The others are asked while the lease is still good, so that a round that fails leaves time
-    /// for another; who is still without their consent at the deadline goes down.
+    /// Runs failsafe rounds. The other members are asked while the lease is still valid, so that a
+    /// failed round leaves time for another. A primary that still lacks their acknowledgements at
+    /// the deadline is stopped.
     private static Decision failsafe(Observation seen) {
         Action round = FailsafePlans.round(seen);
         String refusal = seen.knowledge().refusal();
@@ -76,12 +77,14 @@ final class StoreRules {
     private static Decision withoutLease(Observation seen, String because) {
         Memory memory = seen.memory();
         if (seen.postgres().mayBePrimary()) {
-            // An adopted primary, whose lease may be good still: it gets one round of retries.
+            // The agent has just found this primary running, and its lease may still be valid. The
+            // DCS gets one `retry_timeout` to respond.
             boolean grace =
                     !memory.everRead()
                             && !Plans.passed(
                                     seen, memory.startedAt(), seen.timing().retryTimeout());
-            // Who has read the store before knows that the time is up: somebody else may lead.
+            // An agent that has read the DCS before knows that it has no valid lease, so another
+            // member may be the leader already.
             StopMode mode = memory.everRead() ? StopMode.IMMEDIATE : StopMode.FAST;
             return grace
                     ? new Decision(RuleId.STORE_AWAITED_AT_START, because, List.of(), Plans.SOON)
@@ -122,9 +125,10 @@ final class StoreRules {
                 Plans.SOON);
     }
 
-    /// Whoever has just begun knows of a pause only what the store said to an earlier life: reason
-    /// enough to start nothing. A primary is left running by it only where nobody else was ever
-    /// seen to lead since.
+    /// Returns whether the pause still applies while the DCS is unreachable. A newly started agent
+    /// knows about a pause only from its previous run. That is sufficient reason not to start a
+    /// server. It is a reason to leave a primary running only if this member is the last recorded
+    /// leader.
     private static boolean mayStayPaused(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
         return seen.memory().everRead()
@@ -132,8 +136,8 @@ final class StoreRules {
                 || (record != null && seen.self().name().equals(record.leader()));
     }
 
-    /// Whether an agent that has never heard the store can tell what the data here belong to, and
-    /// how a server of that cluster is configured.
+    /// Returns whether an agent that has never read the DCS knows to which cluster the local data
+    /// belongs, and how that cluster's servers are configured.
     private static boolean knowsCluster(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
         return record != null
@@ -141,8 +145,9 @@ final class StoreRules {
                 && record.knows(ready.control().system());
     }
 
-    /// Whoever led when there last was word of a leader may go on, by the consent of all: its
-    /// standbys had better stream. If it does not, readers get what is on the disk.
+    /// Returns the server of the last known leader, or null if this member should not stream from
+    /// it. That leader may still be running in failsafe mode, and its standbys should then stream.
+    /// If it is not running, read-only clients see the data that is on disk.
     private static @Nullable Upstream lastLeader(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
         return record == null
@@ -153,8 +158,9 @@ final class StoreRules {
                 : Upstream.ofConnUrl(record.leaderConnUrl());
     }
 
-    /// What initdb has made belongs to no cluster before the `initialize` key says so, and that
-    /// may never happen: another member may begin while the store is away.
+    /// Returns whether the local data belongs to the recorded cluster. An instance that initdb
+    /// created belongs to no cluster until the `initialize` key names it. That may never happen,
+    /// because another member may bootstrap the cluster while this one cannot reach the DCS.
     private static boolean isOfCluster(Observation seen, DataDirectory.Ready data) {
         ClusterRecord record = seen.knowledge().record();
         return record != null && data.control().system().equals(record.system());

@@ -6,14 +6,15 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/// What this leader has begun to do about a request for another leader.
+/// This leader's progress with a switchover or failover request.
 ///
-/// @param revision of the request.
-/// @param from where the server was when the first checkpoint was asked for.
-/// @param stopping whether the server was stopped on account of it.
+/// @param revision the revision of the request in the DCS.
+/// @param from the WAL position at which the first checkpoint was requested.
+/// @param stopping whether the shutdown of the server for this request has begun.
 public record Switchover(long revision, Monotonic at, Lsn from, boolean stopping) {
 
-    /// Null when the request is gone, or another one has taken its place.
+    /// Returns the earlier progress, or null if the request was cleared or replaced by another
+    /// request.
     static @Nullable Switchover seen(@Nullable Switchover before, @Nullable ClusterView view) {
         if (before == null || view == null) {
             return before;

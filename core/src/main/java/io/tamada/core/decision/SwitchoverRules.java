@@ -21,31 +21,32 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody has asked for another leader (the `failover` key; Patroni's tables C and D).
+/// The rules for a switchover or failover that was requested through the `failover` key.
 ///
-/// The leader writes a checkpoint while clients go on, so that the stop that follows has little
-/// left to do; stops; says how far it came; and gives the key away. The candidate waits on its
-/// watch.
+/// The leader first writes a checkpoint while clients continue to work, so that the shutdown is
+/// short. It then stops its server, publishes its final WAL position, and releases the leader lock.
+/// The DCS watch wakes the candidate.
 final class SwitchoverRules {
 
-    /// A checkpoint that takes longer than this is not waited for.
+    /// The leader waits at most this long for the checkpoint.
     private static final Duration CHECKPOINT_LIMIT = Duration.ofSeconds(60);
 
-    /// After so many halves of loop_wait a scheduled request is stale.
+    /// A scheduled request is stale once it is overdue by this many halves of `loop_wait`.
     private static final int STALE_AFTER_HALVES = 3;
 
-    /// A standby tries to connect again after five seconds (`wal_retrieve_retry_interval`).
+    /// The leader waits this long for a candidate to stream. A standby reconnects after five
+    /// seconds by default (`wal_retrieve_retry_interval`).
     private static final Duration STREAM_PATIENCE = Duration.ofSeconds(10);
 
-    /// A leader asks in passing, with little time for each answer: who is busy gets several
-    /// chances.
+    /// The leader waits this long for a candidate to respond. Each of its status queries has a
+    /// short timeout, so a busy member gets several attempts.
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     private SwitchoverRules() {}
 
-    /// The request that counts now; null when there is none, or its time has not come.
+    /// Returns the request that is due now, or null if there is none or it is scheduled for later.
     static @Nullable FailoverRequest due(Observation seen, ClusterView view) {
         return due(view, seen.requestDueIn());
     }
@@ -56,13 +57,14 @@ final class SwitchoverRules {
         return isScheduled && (dueIn == null || dueIn.isPositive()) ? null : request;
     }
 
-    /// How long a steady leader may sleep before a scheduled request is due.
+    /// Returns how long an idle leader may sleep without missing a scheduled request.
     static Duration untilDue(Observation seen, Duration usual) {
         Duration dueIn = seen.requestDueIn();
         return dueIn == null || !dueIn.isPositive() ? usual : Plans.shorter(dueIn, usual);
     }
 
-    /// What a running primary that leads does about a request; null when nothing.
+    /// Returns the next step that a leader with a running primary takes for a request, or null if
+    /// no request is due.
     static @Nullable Decision leader(Observation seen, ClusterView view, ServerStatus status) {
         FailoverRequest request = due(seen, view);
         if (request == null) {
@@ -71,7 +73,7 @@ final class SwitchoverRules {
         Switchover begun = begun(seen, request);
         String impossible = whyImpossible(seen, view, request, status);
         if (impossible != null && begun != null && isPostponed(seen, view, request, begun)) {
-            // The candidate is restarted for the copy of a slot, or lags for a moment.
+            // The candidate may be restarting in order to copy a slot, or may be lagging briefly.
             return PostponedStop.waiting(
                     seen,
                     begun.at(),
@@ -134,7 +136,7 @@ final class SwitchoverRules {
         return stop(seen, request, begun);
     }
 
-    /// Whether a switchover that cannot proceed now still has time to wait.
+    /// Returns whether a switchover that cannot proceed now still has time to wait.
     private static boolean isPostponed(
             Observation seen, ClusterView view, FailoverRequest request, Switchover begun) {
         if (begun.stopping() || request.leader() == null || whyWrong(seen, request) != null) {
@@ -145,7 +147,8 @@ final class SwitchoverRules {
                         && whySlotsNotReady(seen, view, request) != null);
     }
 
-    /// A failover, which names no leader, does not wait for slots.
+    /// Returns why the candidates' slots are not ready, or null if they are. A failover request,
+    /// which names no leader, does not wait for slots.
     private static @Nullable String whySlotsNotReady(
             Observation seen, ClusterView view, FailoverRequest request) {
         return request.leader() == null || request.options().allowSlotLoss()
@@ -155,7 +158,7 @@ final class SwitchoverRules {
     }
 
     private static Decision stop(Observation seen, FailoverRequest request, Switchover begun) {
-        // A failover, which names no leader, is not held up by anybody's transaction.
+        // A failover request, which names no leader, does not wait for any transaction.
         StopOptions options =
                 request.leader() == null ? StopOptions.UNCONDITIONAL : request.options().stop();
         Decision pause = PoolerRules.pause(seen, begun.at(), options, RuleId.SWITCHOVER_PREPARES);
@@ -174,7 +177,7 @@ final class SwitchoverRules {
                 .remembering(new Remember.Request(begun.whileStopping()));
     }
 
-    /// Takes a request back that is done or cannot be; people want to know which of the two.
+    /// Clears a request that is complete or impossible, and reports which of the two applies.
     static Decision cleared(Observation seen, FailoverRequest request, String impossible) {
         MemberName self = seen.self().name();
         boolean done =
@@ -191,9 +194,10 @@ final class SwitchoverRules {
                 Plans.AT_ONCE);
     }
 
-    /// Whether somebody who may take over is connected: the stop waits until those have everything.
-    /// A standby that is between two connections, as after a restart of the primary, would lack
-    /// what was acknowledged last. One that streams from another standby is seen in its record.
+    /// Returns whether a candidate is streaming. The shutdown waits until connected standbys have
+    /// received all WAL. A standby that is between two connections, for example after a restart of
+    /// the primary, would lack the last acknowledged commits. For a cascading standby, the member
+    /// record shows whether it streams.
     private static boolean streams(
             Observation seen, ClusterView view, FailoverRequest request, ServerStatus status) {
         for (Member member : view.members()) {
@@ -217,7 +221,7 @@ final class SwitchoverRules {
         return begun != null && begun.revision() == request.revision() ? begun : null;
     }
 
-    /// Why the leader that is asked cannot hand over; null when it can.
+    /// Returns why the leader cannot step down for this request, or null if it can.
     static @Nullable String whyImpossible(
             Observation seen, ClusterView view, FailoverRequest request, ServerStatus status) {
         String wrong = whyWrong(seen, request);
@@ -231,7 +235,8 @@ final class SwitchoverRules {
                 : wrong;
     }
 
-    /// What is wrong with the request itself, whoever could take over; null when nothing.
+    /// Returns why the request itself is invalid, regardless of the candidates, or null if it is
+    /// valid.
     private static @Nullable String whyWrong(Observation seen, FailoverRequest request) {
         MemberName self = seen.self().name();
         if (request.scheduledAt() != null && request.scheduledEpochMillis() == null) {
@@ -255,7 +260,8 @@ final class SwitchoverRules {
                 : null;
     }
 
-    /// After the server was stopped for a request; null when it is down for another reason.
+    /// Releases the leader lock after the server was shut down cleanly for a request. Returns null
+    /// if the server is down for another reason.
     static @Nullable Decision stopped(Observation seen, ClusterView view) {
         FailoverRequest request = due(seen, view);
         Switchover begun = request == null ? null : begun(seen, request);
@@ -271,8 +277,8 @@ final class SwitchoverRules {
                 Plans.AT_ONCE);
     }
 
-    /// What a running standby makes of a request while there is no leader; null when the usual race
-    /// decides.
+    /// Returns how a running standby handles a request while there is no leader, or null if the
+    /// normal leader race decides.
     static @Nullable Decision race(Observation seen, ClusterView view, ServerStatus status) {
         FailoverRequest request = due(seen, view);
         boolean isSwitchover = request != null && request.leader() != null;
@@ -280,12 +286,13 @@ final class SwitchoverRules {
                 seen.knowledge().doubt().since() != null
                         || view.initialization() instanceof Initialization.Absent;
         if (request == null || (isSwitchover && doubted)) {
-            // Only an operator who names nobody but the next leader overrules a doubted store.
+            // Only a manual failover, which names a candidate but no leader, overrides a stale DCS.
             return null;
         }
         MemberName self = seen.self().name();
         if (request.isCandidate(self)) {
-            // The operator overrules the doubt, not the term of a primary that still runs.
+            // The operator can override a stale DCS, but not the lease of a primary that may still
+            // be running.
             String unsafe = LeaderlessRules.whyTooEarly(seen);
             if (unsafe == null) {
                 unsafe = whyUnsafe(seen, view, status, request);
@@ -298,7 +305,8 @@ final class SwitchoverRules {
                     : LeaderlessRules.acquire(
                             seen, RuleId.REQUESTED_TAKES_OVER, request.toString());
         }
-        // Whoever was asked for may turn out to be unable; the cluster does not wait for ever.
+        // The requested candidate may be unable to take over, so the other members wait for at most
+        // one `ttl`.
         if (seen.memory().leaderlessSince() == null
                 || Plans.passed(seen, seen.memory().leaderlessSince(), seen.timing().ttl())) {
             return null;
@@ -314,7 +322,8 @@ final class SwitchoverRules {
         }
         long lackedBytes = view.status().optime().bytesSince(status.position());
         if (isSwitchover && lackedBytes > 0) {
-            // The leader has stopped when the others had everything: one of them may lead first.
+            // The leader stopped only after its connected standbys had received all WAL, so one of
+            // them gets the first chance.
             return awaits(
                     seen,
                     request,
@@ -336,9 +345,10 @@ final class SwitchoverRules {
         return whyNot == null ? null : awaits(seen, request, whyNot);
     }
 
-    /// A switchover promises to lose nothing, and a leader that has died over it may have
-    /// acknowledged more than its candidate has. A failover that names nobody but its candidate is
-    /// the operator's own word.
+    /// Returns why the candidate could lose commits, or null if it may take over. A switchover in
+    /// synchronous mode guarantees that no commit is lost, but a leader that crashed during the
+    /// switchover may have acknowledged more than the candidate has. A failover that names only a
+    /// candidate is the operator's own decision and is not checked.
     private static @Nullable String whyUnsafe(
             Observation seen, ClusterView view, ServerStatus status, FailoverRequest request) {
         boolean promised =
@@ -357,7 +367,8 @@ final class SwitchoverRules {
                 : null;
     }
 
-    /// The leader that was to go is no rival.
+    /// Returns the peers without the leader that was asked to step down, which does not compete in
+    /// the race.
     private static List<PeerReport> withoutLeader(Observation seen, FailoverRequest request) {
         List<PeerReport> peers = new ArrayList<>();
         for (PeerReport peer : seen.peers()) {

@@ -19,38 +19,43 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader remembers of its synchronous replication from one turn to the next.
+/// The state of synchronous replication that a leader carries from one cycle to the next.
 ///
-/// Whether commits wait at all, once they waited for nobody, is not what the sessions have read in
-/// the configuration: it is a flag in shared memory, and the checkpointer alone sets it, when it
-/// reads the configuration anew. During an immediate checkpoint, as after a promotion, and while
-/// it syncs files it does not (PostgreSQL: SyncRepWaitForLSN, CheckpointWriteDelay). Until then
-/// commits return at once, whatever names are in force.
+/// When `synchronous_standby_names` changes from empty to non-empty, commits do not start to wait
+/// as soon as the sessions reload the configuration. They depend on a flag in shared memory, which
+/// only the checkpointer sets when it reloads the configuration. The checkpointer does not reload
+/// during an immediate checkpoint, such as the one after a promotion, or while it syncs files (see
+/// `SyncRepWaitForLSN` and `CheckpointWriteDelay` in PostgreSQL). Until it does, commits return at
+/// once, whatever the setting says.
 ///
-/// @param command names that were sent to the server and cannot be in force everywhere yet.
-/// @param sight the names that the server has been seen to have in force.
-/// @param listening the run of the server whose checkpointer has been seen to know that commits
-///     wait for somebody; null when none has, or commits have ceased to wait since.
-/// @param missingSince by name in lower case, since when a published standby does not stream.
+/// @param command standby names that were sent to the server but cannot be effective in all of its
+///     processes yet.
+/// @param sight the standby names that were observed to be effective on the server.
+/// @param listening the start time of the postmaster whose checkpointer is known to have set the
+///     flag; null if there is none, or if commits have stopped waiting since.
+/// @param missingSince since when each standby in the `sync` key has not been streaming, by
+///     lower-case name.
 public record SynchronousMemory(
         @Nullable Command command,
         @Nullable Sight sight,
         @Nullable String listening,
         SortedMap<String, Monotonic> missingSince) {
 
-    /// How long the processes of a server may take to hear of a changed setting. They are told by
-    /// a signal and act on it at once, unless they wait for a processor; Patroni gives them a
-    /// tenth of a second.
+    /// The time that the server's processes get to apply a changed setting. They receive a signal
+    /// and react at once, unless they are waiting for a CPU. Patroni allows 0.1 seconds.
     static final Duration SETTLING = Duration.ofMillis(250);
 
     private static final Duration SENT_AGAIN_AFTER = Duration.ofSeconds(2);
 
     public record Command(StandbyNames names, Monotonic at) {}
 
-    /// @param life tells one run of the server from another.
-    /// @param written how far the server had written when the last of its processes had heard of
-    ///     the names, or has until now.
-    /// @param isEverywhere whether all have had the time for it.
+    /// An observation of the effective standby names.
+    ///
+    /// @param life the start time of the postmaster, which distinguishes one run of the server from
+    ///     another.
+    /// @param written the WAL position when the last server process had applied the names, or the
+    ///     current position if that has not happened yet.
+    /// @param isEverywhere whether all processes have had time to apply the names.
     public record Sight(
             StandbyNames names, String life, Monotonic since, Lsn written, boolean isEverywhere) {}
 
@@ -61,7 +66,8 @@ public record SynchronousMemory(
         missingSince = Collections.unmodifiableSortedMap(new TreeMap<>(missingSince));
     }
 
-    /// After names may have been sent to the server: what it said before does not count any more.
+    /// Returns this memory updated with a plan. If the plan may have sent standby names to the
+    /// server, the earlier observation of the names is no longer valid.
     public SynchronousMemory planned(List<Action> plan, Monotonic at) {
         SynchronousMemory memory = this;
         for (Action action : plan) {
@@ -80,7 +86,7 @@ public record SynchronousMemory(
         return memory;
     }
 
-    /// After a look at the server and at the store.
+    /// Returns this memory updated with the observed state of the server and the DCS.
     public SynchronousMemory seen(
             MemberName self, @Nullable SyncState published, @Nullable ServerStatus status) {
         if (status == null || status.inRecovery()) {
@@ -97,8 +103,8 @@ public record SynchronousMemory(
             }
         }
         StandbyNames names = StandbyNames.parse(status.synchronous().standbyNames());
-        // Names that the server has not taken, for a disk that is full or slow, may come into force
-        // at any moment.
+        // Names that the server has not applied yet, for example because its disk is full or slow,
+        // may take effect at any moment.
         boolean early =
                 command != null
                         && (status.synchronous().isChanging()
@@ -108,7 +114,8 @@ public record SynchronousMemory(
             return new SynchronousMemory(command, null, listening, missing);
         }
         if (!names.waitForNobody() && !status.postmasterStart().equals(listening)) {
-            // What has been written counts from the answer after this one.
+            // The WAL position is taken from the first status query after the checkpointer is known
+            // to have set the flag.
             return new SynchronousMemory(
                     null,
                     null,
@@ -126,8 +133,8 @@ public record SynchronousMemory(
                     null, before, names.waitForNobody() ? null : listening, missing);
         }
         Monotonic since = before == null ? status.askedAt() : before.since();
-        // Until all have heard, some commits are acknowledged by the former names: they count among
-        // what a standby must have.
+        // Until all processes have applied the names, some commits are acknowledged under the
+        // former names. A standby must have those commits too.
         Sight now =
                 new Sight(
                         names,
@@ -138,15 +145,15 @@ public record SynchronousMemory(
         return new SynchronousMemory(null, now, names.waitForNobody() ? null : listening, missing);
     }
 
-    /// The names by which commits are, or are about to be, acknowledged.
+    /// Returns the standby names under which commits are acknowledged now, or are about to be.
     StandbyNames inForce(ServerStatus status) {
         return command == null
                 ? StandbyNames.parse(status.synchronous().standbyNames())
                 : command.names();
     }
 
-    /// The names that were sent so long ago that the server should have taken them; null when there
-    /// are none.
+    /// Returns the names that were sent so long ago that the server should have applied them, or
+    /// null if there are none.
     @Nullable StandbyNames unheard(Monotonic now) {
         return command != null && now.isAtOrAfter(command.at().plus(SENT_AGAIN_AFTER))
                 ? command.names()
@@ -157,8 +164,8 @@ public record SynchronousMemory(
         return sight != null && sight.isEverywhere() ? Reach.EVERYWHERE : Reach.SOME_PROCESSES;
     }
 
-    /// The standbys, in lower case, that have everything that was written when the names came into
-    /// force.
+    /// Returns the lower-case names of the standbys that have flushed all WAL that existed when the
+    /// standby names took effect.
     Set<String> caughtUp(ServerStatus status) {
         Set<String> caughtUp = new TreeSet<>();
         if (sight == null) {
@@ -167,7 +174,8 @@ public record SynchronousMemory(
         for (ServerStatus.ReplicationConnection connection : status.replication()) {
             String name = connection.applicationName();
             Lsn flushed = SyncCandidates.flushed(status, name);
-            // Without a priority the process that serves it has not heard of its name yet.
+            // A priority of zero means that the standby's WAL sender has not applied the new names
+            // yet.
             if (flushed != null
                     && !flushed.isBefore(sight.written())
                     && (connection.syncPriority() > 0 || sight.names().waitForNobody())) {
@@ -177,7 +185,8 @@ public record SynchronousMemory(
         return caughtUp;
     }
 
-    /// Published standbys that may still come back before they are given up.
+    /// Returns the standbys in the `sync` key that are disconnected but still have time to
+    /// reconnect before they are removed.
     Set<String> awaited(Monotonic now, Duration patience) {
         Set<String> awaited = new TreeSet<>();
         missingSince.forEach(

@@ -24,18 +24,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader does for synchronous replication: one safe step a turn, while it is well. A
-/// leader that is about to stop, or whose server does not answer, changes nothing: who may be
-/// elected then is what was true when it was well.
+/// The rules by which the leader manages synchronous replication. A healthy leader takes one safe
+/// step per cycle. A leader that is about to stop, or whose server does not respond, changes
+/// nothing, so the members that may be elected remain those that were eligible while it was
+/// healthy.
 final class SynchronousRules {
 
     private static final SyncState NOTHING = new SyncState(null, List.of(), 0);
 
     private SynchronousRules() {}
 
-    /// A step beside what a leader does anyway.
+    /// A step that is added to the leader's normal cycle.
     ///
-    /// @param server goes to the server, before the store hears anything.
+    /// @param server the commands for the server, which run before the writes to the DCS.
     record Turn(
             RuleId rule,
             String because,
@@ -43,7 +44,8 @@ final class SynchronousRules {
             List<Action> store,
             Duration nextTick) {}
 
-    /// For a running primary that holds the lease; null when there is nothing to do.
+    /// Returns the next step for a running primary that holds the leader lock, or null if there is
+    /// nothing to do.
     static @Nullable Turn whileLeading(Observation seen, ClusterView view, ServerStatus status) {
         if (seen.writes().unprovenRenewals() > 0) {
             return null;
@@ -173,9 +175,9 @@ final class SynchronousRules {
                         Plans.SOON);
     }
 
-    /// Why clients may not come in yet; null when they may. The gate is shut by the start of a
-    /// server only; here it is kept shut until nobody can be elected without what clients would
-    /// see.
+    /// Returns why client connections must stay blocked, or null if they may be accepted. The block
+    /// is set only when a server starts. This method keeps it until every member that can be
+    /// elected has the commits that clients would see.
     private static @Nullable String whyShut(
             Observation seen,
             ClusterView view,
@@ -198,12 +200,13 @@ final class SynchronousRules {
                 : "not enough of %s have what was recovered".formatted(published.standbys());
     }
 
-    /// Before a promotion. What we have replayed may be more than was acknowledged, and nobody
-    /// else need have it: from here on we alone may be elected, until standbys have caught up.
+    /// Prepares and starts a promotion in synchronous mode. This member may have replayed commits
+    /// that were never acknowledged and that no other member has. From now on, only this member may
+    /// be elected, until standbys have caught up.
     ///
     /// @param next the timeline that the promotion begins.
-    /// @param before what has to be written before it, whatever the mode.
-    /// @return null when synchronous mode is off.
+    /// @param before the writes that must precede the promotion in any mode.
+    /// @return null if synchronous mode is off.
     static @Nullable Decision beforePromotion(
             Observation seen, ServerStatus status, Timeline next, List<Action> before) {
         Synchronous settings = seen.config().synchronous();
@@ -229,9 +232,11 @@ final class SynchronousRules {
         return new Decision(RuleId.SYNC_CLAIMS, "", plan, Plans.loopWait(seen));
     }
 
-    /// Gives the lease away after the user's script has forbidden the promotion before which this
-    /// member recorded itself alone. It was elected, so it has every commit that was acknowledged,
-    /// and nobody acknowledges any now: whoever has as much may lead in its place.
+    /// Releases the leader lock after the `pre_promote` script has rejected the promotion.
+    ///
+    /// Before the promotion, this member recorded itself as the only eligible member. It was
+    /// elected, so it has every acknowledged commit, and no server acknowledges commits now. Any
+    /// member that has at least as much WAL may therefore replace it.
     static Decision afterVeto(
             Observation seen, ClusterView view, ServerStatus status, String reason) {
         Action release = new Action.ReleaseLease(reason);
@@ -262,7 +267,7 @@ final class SynchronousRules {
                 .remembering(new Remember.MadeRoom());
     }
 
-    /// Those who were asked just now and have all that this standby has.
+    /// Returns the members that have just responded and have all the WAL that this standby has.
     private static List<String> equals(Observation seen, ClusterView view, ServerStatus status) {
         List<String> equals = new ArrayList<>();
         for (PeerReport peer : seen.peers()) {
@@ -280,10 +285,11 @@ final class SynchronousRules {
         return equals;
     }
 
-    /// Before a server starts as what it was, a primary: commits that were waiting when it ended
-    /// will be visible, though nobody else need have them.
+    /// Restarts a former primary as a primary in synchronous mode. Commits that were waiting for a
+    /// standby when the server stopped become visible after the start, although no other member may
+    /// have them.
     ///
-    /// @return null when synchronous mode is off, or the cluster does not exist yet.
+    /// @return null if synchronous mode is off, or if the cluster is not initialized yet.
     static @Nullable Decision beforeStart(Observation seen, ClusterView view) {
         Synchronous settings = seen.config().synchronous();
         if (!settings.isOn() || !(view.initialization() instanceof Initialization.Done)) {
@@ -297,8 +303,8 @@ final class SynchronousRules {
         if (published != null && published.isLeader(self) && ownHba) {
             plan.add(set(covering(published, settings), ClientGate.SHUT));
         } else {
-            // There is nothing to shut a gate with, or no promise was made yet: nobody else may
-            // be elected until standbys have caught up.
+            // Either connections cannot be blocked, or the `sync` key does not name this leader
+            // yet. No other member may be elected until standbys have caught up.
             plan.add(new Action.WriteSync(SyncState.leaderOnly(self)));
             plan.add(set(alone(settings), ClientGate.OPEN));
         }
@@ -307,9 +313,10 @@ final class SynchronousRules {
         return new Decision(RuleId.SYNC_RESTARTS, "", plan, Plans.loopWait(seen));
     }
 
-    /// What the server is told before it starts as the primary of a cluster that the `initialize`
-    /// key does not name yet. Until then another member may begin a cluster of its own, and what
-    /// was acknowledged here would be gone: clients are let in after the key is written.
+    /// Returns the steps that precede the first start of a primary whose cluster is not in the
+    /// `initialize` key yet. Until that key is written, another member may bootstrap its own
+    /// cluster, and commits that were acknowledged here would be lost. Client connections are
+    /// therefore blocked until then.
     static List<Action> beforeFirstStart(Observation seen, ClusterView view) {
         Synchronous settings = seen.config().synchronous();
         SyncState published = view.sync();
@@ -320,14 +327,16 @@ final class SynchronousRules {
         return hasGate(seen) ? List.of(set(names, ClientGate.SHUT)) : List.of();
     }
 
-    /// A file of rules that is the user's own is not touched.
+    /// Returns whether the agent can block client connections. It cannot if `hba_file` is set,
+    /// because it never modifies a file that the user manages.
     private static boolean hasGate(Observation seen) {
         return !seen.config().postgres().parameters().containsKey("hba_file");
     }
 
-    /// Whether so many of the members can take over that a leader that hands over is followed.
+    /// Returns whether enough members are eligible that a new leader can be elected if this one
+    /// steps down.
     ///
-    /// @param fit names of those whom nothing else keeps from it.
+    /// @param fit the members that are eligible in every other respect.
     static boolean canTakeOver(Observation seen, ClusterView view, List<MemberName> fit) {
         SyncState published = view.sync();
         if (!seen.config().synchronous().isOn() || published == null) {
@@ -344,7 +353,8 @@ final class SynchronousRules {
         return settings.strict() ? StandbyNames.BLOCKED : StandbyNames.NONE;
     }
 
-    /// The weakest names that keep what is published true.
+    /// Returns the weakest value of `synchronous_standby_names` that still keeps the guarantee of
+    /// the `sync` key.
     private static StandbyNames covering(SyncState published, Synchronous settings) {
         int voters = published.standbys().size();
         return voters == 0 || published.quorum() >= voters

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Which decisions can explain the start or the end of a leader's term. A member makes other
-/// decisions at the same time, and those must not be presented as the cause.
+/// Defines which decisions can explain the start or the end of a leader's term. A member makes
+/// other decisions at the same time, and those must not be presented as the cause.
 public final class TermCauses {
 
-    /// This stands in place of a rule code if no decision of the member explains what happened.
+    /// This value replaces the rule code if no decision of the member explains what happened.
     public static final String LEASE = "lease";
 
     public static final String LEASE_EXPIRED = "the leader lease expired before it was renewed";
@@ -76,18 +76,20 @@ public final class TermCauses {
         return ENDS.contains(rule);
     }
 
-    /// Whether this is the code of a rule by which a member declines to take a free leader lock.
+    /// Returns whether this is the code of a rule by which a member declines to take a free leader
+    /// lock.
     public static boolean declinesLock(String code) {
         return DECLINES.stream().anyMatch(rule -> rule.code().equals(code));
     }
 
-    /// Whether the leader stepped down on request, or because its agent was shut down.
+    /// Returns whether the leader stepped down on request, or because its agent was shut down.
     public static boolean isPlanned(LeaderTerm.Turn end) {
         return end.rule().equals(RuleId.SWITCHOVER_HANDS_OVER.code())
                 || end.rule().equals(RuleId.SHUTDOWN_HANDS_OVER.code());
     }
 
-    /// Whether this is the code of a rule by which an agent shuts down and gives up its lock.
+    /// Returns whether this is the code of a rule by which an agent shuts down and releases the
+    /// leader lock.
     public static boolean isShutdown(String code) {
         return Stream.of(
                         RuleId.SHUTDOWN_STOPS_SERVER,
@@ -96,8 +98,8 @@ public final class TermCauses {
                 .anyMatch(rule -> rule.code().equals(code));
     }
 
-    /// Earlier releases stored the most recent decision as the cause, whatever it was about. This
-    /// replaces such a cause for display. A rule code of a later release is kept.
+    /// Replaces an unrelated cause for display. Earlier releases stored the most recent decision as
+    /// the cause, whatever it was about. A rule code of a later release is kept.
     public static LeaderTerm withoutUnrelated(LeaderTerm term) {
         LeaderTerm.Turn ended = term.ended();
         return new LeaderTerm(
@@ -108,7 +110,8 @@ public final class TermCauses {
                 ended == null ? null : related(ended, TermCauses::concernsEnd, LOCK_LOST));
     }
 
-    /// A former leader may have recorded the decision by which it noticed its successor.
+    /// Returns whether a rule is related to the end of a term. A former leader may have recorded
+    /// the decision by which it noticed its successor.
     private static boolean concernsEnd(RuleId rule) {
         return explainsEnd(rule) || rule == RuleId.DEPOSED_PRIMARY_STOPS;
     }

@@ -1,4 +1,5 @@
-/// Who may become leader when there is none.
+/// The rules of the leader race, which decide which member may become the leader when there is
+/// none.
 @NullMarked
 package io.tamada.core.failover;
 

@@ -1,4 +1,5 @@
-/// Leading without a store, by the consent of every other member (Patroni's `failsafe_mode`).
+/// Failsafe mode (Patroni's `failsafe_mode`), in which the leader keeps running while the DCS is
+/// unreachable, provided that every other member acknowledges it.
 @NullMarked
 package io.tamada.core.failsafe;
 

@@ -1,4 +1,5 @@
-/// The fencing ladder below the loop: what each rung may do and when, as pure rules.
+/// The pure rules for the fencing layers that stop a primary if the HA loop does not: the fencing
+/// thread, the guard and the watchdog. The rules define what each layer may do, and when.
 @NullMarked
 package io.tamada.core.fencing;
 

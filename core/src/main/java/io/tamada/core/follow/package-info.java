@@ -1,4 +1,4 @@
-/// Which member another one takes its data from.
+/// Chooses the member from which another member streams or takes a base backup.
 @NullMarked
 package io.tamada.core.follow;
 

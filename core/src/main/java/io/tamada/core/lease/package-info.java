@@ -1,5 +1,5 @@
-/// The leader lease: who holds it, until when it may be believed, and the arithmetic of its
-/// times.
+/// The leader lease: who holds it, until when the primary may accept writes, and how its deadlines
+/// are derived from `ttl`, `loop_wait` and `retry_timeout`.
 @NullMarked
 package io.tamada.core.lease;
 

@@ -8,23 +8,26 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Whether an agent may end and leave its running server to a successor.
+/// Decides whether an agent may exit for a hot restart and leave its running server to the new
+/// agent process.
 ///
-/// To the cluster that is an agent that was killed and comes back, at the best moment for it: the
-/// lease has just been renewed, and the guard knows the deadline.
+/// To the cluster, this looks like an agent that is killed and restarted at the most favorable
+/// moment: the lease has just been renewed, and the guard knows the deadline.
 public final class AgentRestart {
 
-    /// The least that a successor gets to start and prove the lease.
+    /// The minimum time that the new agent gets to start and confirm the lease.
     private static final Duration SUCCESSOR_NEEDS = Duration.ofSeconds(12);
 
-    /// What it gets under [#timing], which is enough on an overloaded machine.
+    /// The time that the new agent gets under [#timing], which is enough on an overloaded machine.
     public static final Duration AMPLE = Duration.ofSeconds(30);
 
     private AgentRestart() {}
 
-    /// @param last the turn that has just ended.
-    /// @param term the lease of this member; null when it has none.
-    /// @return null when nothing speaks against it.
+    /// Returns why a hot restart is not possible now.
+    ///
+    /// @param last the snapshot of the cycle that has just ended.
+    /// @param term this member's lease; null if it holds none.
+    /// @return null if the agent may restart.
     public static @Nullable String whyNot(
             Snapshot last, WriteDeadline.@Nullable Term term, Monotonic now) {
         if (last.storeFailure() != null) {
@@ -48,7 +51,7 @@ public final class AgentRestart {
                 : null;
     }
 
-    /// Times that leave a successor [#AMPLE] even just before a renewal.
+    /// Returns lease timings that leave the new agent [#AMPLE] time, even just before a renewal.
     public static LeaseTiming timing(LeaseTiming usual) {
         return new LeaseTiming(
                 usual.ttl().plus(AMPLE.multipliedBy(2)),

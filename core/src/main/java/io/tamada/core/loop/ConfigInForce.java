@@ -10,8 +10,8 @@ import io.tamada.core.slot.SlotCopying;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration by which this member and its server go: that of the store, or what counts in
-/// its place, with the local settings merged over it.
+/// Holds the effective configuration of this member and its server. It is the dynamic configuration
+/// from the DCS, or a fallback if the DCS has none, overridden by the local settings.
 final class ConfigInForce {
 
     private final PostgresControl postgres;
@@ -35,9 +35,10 @@ final class ConfigInForce {
         return current == null ? ClusterConfig.DEFAULTS : current;
     }
 
-    /// What counts while the store has no configuration: the one it had when it knew the cluster
-    /// whose data are here, or the one that lies in the data, as after pg_upgrade by Patroni's
-    /// procedure, or the one to create a cluster with.
+    /// Returns the configuration that applies while the DCS has none. The first choice is the
+    /// configuration that was last recorded for the cluster of the local data. The second is the
+    /// copy in the data directory, which exists after Patroni's pg_upgrade procedure, for example.
+    /// The last is the bootstrap configuration.
     ClusterConfig first() {
         ClusterConfig recorded = recorded();
         if (recorded == null && postgres.observe().directory() instanceof DataDirectory.Ready) {
@@ -50,10 +51,10 @@ final class ConfigInForce {
         return records.lostConfig(postgres.observe().directory());
     }
 
-    /// In the first turn the times are those of the record: with longer ones a silent store would
-    /// hold up a member that the others wait for.
+    /// Returns the lease timings. The first cycle uses the recorded timings, because longer
+    /// defaults would let an unreachable DCS delay a member that the others are waiting for.
     ///
-    /// @param last what the store has said last; null when it never has.
+    /// @param last the last state that was read from the DCS; null if there is none.
     LeaseTiming timing(MemberProfile self, @Nullable ClusterView last) {
         ClusterConfig known = current == null ? recorded() : current;
         return (known == null ? ClusterConfig.DEFAULTS : known)
@@ -63,16 +64,16 @@ final class ConfigInForce {
                                 : last.memberKinds(self.name()));
     }
 
-    /// The store has answered.
+    /// Updates the configuration after a successful read of the DCS.
     ///
-    /// @param inStore null when it has no configuration.
+    /// @param inStore the dynamic configuration; null if the DCS has none.
     ClusterConfig read(@Nullable ClusterConfig inStore, ClusterView view, MemberProfile self) {
         ClusterConfig wanted = localSettings.apply(inStore == null ? first() : inStore);
         return use(wanted, SlotCopying.needsFeedback(self.name(), self.tags(), view, wanted));
     }
 
-    /// A store that is away when the agent begins: what it said last of the cluster whose data are
-    /// here counts until it answers.
+    /// Handles a DCS that is unreachable when the agent starts. The configuration that was last
+    /// recorded for the cluster of the local data applies until the DCS responds.
     void storeIsAway(MemberProfile self) {
         ClusterConfig last = current == null ? recorded() : null;
         if (last != null) {

@@ -19,18 +19,19 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the facts of a turn: what the store says, what the server says, and what the other members
-/// say where the decision needs them.
+/// Gathers the facts for one HA loop cycle from the DCS, from the local server and, if the decision
+/// needs them, from the other members.
 final class FactReader {
 
-    /// What a peer gets to answer in a race, as in Patroni.
+    /// The timeout of a status query during a leader race, which is the same as in Patroni.
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
-    /// A primary that has lost its lease takes it back or goes down; it cannot wait that long for
-    /// a peer that is gone.
+    /// The timeout of a status query by a primary. A primary that has lost its lease must acquire
+    /// it again or stop, so it cannot wait long for an unreachable member.
     private static final Duration PRIMARY_PEER_TIMEOUT = Duration.ofMillis(250);
 
-    /// A leader whose server has died starts it again, unless a successor answers sooner.
+    /// The timeout of a status query by a leader whose server has crashed. The leader restarts its
+    /// server unless a successor responds within this time.
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(500);
 
     private final HaLoop.Ports ports;
@@ -67,12 +68,12 @@ final class FactReader {
         this.rivals = new Rivals(records);
     }
 
-    /// What the store has said last; null when it never has.
+    /// Returns the last state that was read from the DCS, or null if no read has succeeded yet.
     @Nullable ClusterView lastView() {
         return lastView;
     }
 
-    /// When that was asked for.
+    /// Returns when the read that produced [#lastView()] was started.
     @Nullable Monotonic lastViewAt() {
         return lastViewAt;
     }
@@ -81,7 +82,9 @@ final class FactReader {
         return rivals.leaderChanges();
     }
 
-    /// @param memory as it was after the last turn.
+    /// Returns the observation for this cycle.
+    ///
+    /// @param memory the memory as the previous cycle left it.
     Observation read(MemberProfile self, Memory memory, Monotonic askedAt) {
         return read(self, memory, askedAt, true);
     }
@@ -134,9 +137,9 @@ final class FactReader {
                         ? ports.peers().ask(rivals.members(), peerTimeout(postgres, lease))
                         : List.of();
         records.heard(peers);
-        // A peer that is silent holds the answers up, and a leader whose time ends meanwhile may
-        // have written after the others told how far they were: a race goes by when they were
-        // asked.
+        // An unreachable member delays all responses. A leader whose lease expires during that
+        // delay may have written WAL after the others reported their positions. A leader race
+        // therefore uses the time at which the queries were sent.
         Monotonic now = postgres.mayBePrimary() ? ports.time().now() : peersAskedAt;
         return new Observation(
                 now,
@@ -166,14 +169,16 @@ final class FactReader {
                 ports.poolers().observe());
     }
 
-    /// Whether the data of a stopped server may be newer than the reading of the store. A standby
-    /// that has followed onto a new timeline while this process stood still would look diverged,
-    /// and pg_rewind would leave a checkpoint of its own in the middle of the leader's line.
+    /// Returns whether the data of a stopped server may be newer than the state that was read from
+    /// the DCS. A standby that switched to a new timeline while this process was frozen would
+    /// appear to have diverged. pg_rewind would then write a local checkpoint into the middle of
+    /// the leader's timeline history.
     private static boolean hasNewerStoppedData(LocalPostgres before, LocalPostgres after) {
         return after.isDown() && !(before.isDown() && before.directory().equals(after.directory()));
     }
 
-    /// What the store has said, less what is not to be believed, and with what it has lost.
+    /// Returns the state of the DCS without the keys that are stale, and with the remembered values
+    /// of keys that it has lost.
     private ClusterView trusted(ClusterView fresh, MemberProfile self) {
         Monotonic now = ports.time().now();
         ClusterView believed =
@@ -202,8 +207,8 @@ final class FactReader {
         return epochMillis == null ? null : ports.time().untilWall(epochMillis);
     }
 
-    /// Whether this member may lead is told to those who ask for its consent before anything else
-    /// is looked at.
+    /// Publishes whether this member may be the leader, which decides how it responds to failsafe
+    /// requests. This happens before the rest of the observation is evaluated.
     private void tellConsent(ReadOutcome read, LocalPostgres postgres) {
         boolean mayBePrimary = postgres.mayBePrimary();
         ports.knowledge().board().observed(mayBePrimary);

@@ -21,25 +21,33 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Leading without a store: this leader's rounds of asking, and this member's consent to others.
+/// Implements failsafe mode, in which a leader keeps running while the DCS is unreachable. This
+/// class sends the leader's rounds of requests and tracks this member's acknowledgement of another
+/// leader.
 ///
-/// Why a round that all have accepted is as good as a lease: while it counts, nobody that the
-/// `failsafe` key names will race (each has promised so, for a time that began after the round was
-/// sent), nobody else may race at all, and nobody but the leader changes the key, which is guarded
-/// by the leader key and by its own revision. So a term that is extended before it has run out
-/// belongs to one leader from its first day to its last.
+/// A round that every member has acknowledged is as safe as a lease, for three reasons that hold
+/// while the round is valid:
+///
+/// - No member in the `failsafe` key enters a leader race. Each has promised that for a period that
+///   began after the round was sent.
+/// - A member that is not in the key may not enter a race at all.
+/// - Only the leader changes the key, because each write is conditional on the leader key and on
+///   the key's own revision.
+///
+/// A term that is extended before it expires therefore belongs to a single leader from start to
+/// end.
 final class Failsafe {
 
     private final StoreLossPorts ports;
     private final TimeSource time;
     private final WriteDeadline deadline;
 
-    /// Those that a write of the key, which may still arrive, would name.
+    /// The members that are listed by writes of the `failsafe` key that may still be in flight.
     private SortedMap<String, String> pending = new TreeMap<>();
 
     private long pendingRevision;
 
-    /// How far the members have come, by the names of their slots.
+    /// The WAL positions that the members reported, by slot name.
     private final SortedMap<String, Lsn> memberSlots = new TreeMap<>();
 
     private @Nullable Monotonic roundSentAt;
@@ -53,15 +61,16 @@ final class Failsafe {
         this.deadline = deadline;
     }
 
-    /// After the store has answered.
+    /// Discards the pending writes once a read of the DCS shows that the key has another revision.
     void seen(ClusterView view) {
         if (view.failsafe().revision() != pendingRevision) {
             pending = new TreeMap<>();
         }
     }
 
-    /// A write of the key is about to be sent. Until the key shows another revision it may be
-    /// applied, whatever was answered, and whoever it names may race then.
+    /// Records that a write of the `failsafe` key is about to be sent. Until the key shows another
+    /// revision, the write may still be applied, whatever the response was. Any member that it
+    /// lists could then enter a leader race.
     void writing(SortedMap<String, String> urls, long seenRevision) {
         if (seenRevision != pendingRevision) {
             pending = new TreeMap<>();
@@ -70,7 +79,8 @@ final class Failsafe {
         pending.putAll(urls);
     }
 
-    /// Those whose consent is needed; empty when there is no leading without a store.
+    /// Returns the members whose acknowledgement is required. The result is empty if failsafe mode
+    /// does not apply.
     SortedMap<String, String> voters(
             ClusterConfig config, @Nullable ClusterView lastView, MemberName self) {
         canAsk = config.failsafeMode() && lastView != null && lastView.failsafe().names(self);
@@ -82,11 +92,11 @@ final class Failsafe {
         return all;
     }
 
-    /// One round. That consent is missing is seen in the next observation.
+    /// Runs one failsafe round. A missing acknowledgement appears in the next observation.
     ///
-    /// @param unsaid how long a consent lasts that does not say it: a Patroni goes by the ttl as it
-    ///     is configured, however short.
-    /// @return whether the deadline has moved.
+    /// @param unsaid the duration of an acknowledgement that does not state one. A Patroni agent
+    ///     uses the configured `ttl`, however short it is.
+    /// @return whether every member acknowledged, so that the write deadline was extended.
     boolean ask(
             FailsafeCall call,
             SortedMap<String, String> others,
@@ -131,16 +141,18 @@ final class Failsafe {
         return true;
     }
 
-    /// Leadership is known to be lost, or was given up.
+    /// Discards the acknowledgements, because this member is known to have lost or released the
+    /// leader lock.
     void revoke() {
         roundSentAt = null;
         keptUntil = null;
         refusal = null;
     }
 
-    /// Moves the deadline back to what the others have consented to, if that covers this moment.
+    /// Shortens the write deadline to the end of the failsafe acknowledgements, if they are still
+    /// valid.
     ///
-    /// @return whether it does.
+    /// @return whether they are still valid.
     boolean limit(Monotonic now) {
         WriteDeadline.Term term = deadline.current();
         if (keptUntil == null || term == null || !keeps(now)) {
@@ -150,17 +162,19 @@ final class Failsafe {
         return true;
     }
 
-    /// Whether the others' consent covers this moment.
+    /// Returns whether the acknowledgements of the other members are valid at this instant.
     boolean keeps(Monotonic now) {
         return keptUntil != null && now.isBefore(keptUntil);
     }
 
-    /// Whether anybody leads by consent: this member, or one that it has consented to.
+    /// Returns whether a leader is running in failsafe mode, either this member or one that this
+    /// member has acknowledged.
     boolean isActive(Monotonic now) {
         return keeps(now) || ports.board().promise(now) != null;
     }
 
-    /// Whether the others' consent may take the place of a store that is silent.
+    /// Returns whether failsafe acknowledgements may replace lease renewals if the DCS is
+    /// unreachable.
     boolean canAsk() {
         return canAsk;
     }
@@ -169,7 +183,9 @@ final class Failsafe {
         return roundSentAt;
     }
 
-    /// @return why nothing that may end in leading can be done now; null when it can.
+    /// Registers that this member is about to take a step that may make it the leader.
+    ///
+    /// @return why an active acknowledgement of another leader forbids that; null if it is allowed.
     @Nullable String claim() {
         Monotonic now = time.now();
         if (ports.board().claim(now)) {
@@ -212,7 +228,7 @@ final class Failsafe {
         return a.isBefore(b) ? b : a;
     }
 
-    /// Everybody who may ask for consent, by name.
+    /// Returns the API URLs, by name, of all members that may send a failsafe request.
     static SortedMap<String, String> known(
             @Nullable ClusterView view, @Nullable ClusterRecord record) {
         SortedMap<String, String> known = new TreeMap<>();

@@ -6,15 +6,17 @@ import io.tamada.core.port.Fencing;
 import io.tamada.core.postgres.LocalPostgres;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the rungs outside this process in step with {@link WriteDeadline}.
+/// Keeps the fencing layers outside this process, the guard and the watchdog, in step with
+/// [WriteDeadline].
 ///
-/// They are armed before anything makes a primary and hear every deadline from then on. Losing
-/// the lease tells them nothing: they keep the last deadline, and only an observation that makes
-/// it safe disarms them.
+/// The layers are armed before any step that produces a primary, and they receive every deadline
+/// from then on. They are not notified when the lease is lost, so they keep the last deadline. They
+/// are disarmed only when an observation shows that this is safe, or when the cluster is paused.
 final class Fence {
 
     private enum Engaged {
-        /// Also at the start: an earlier life of this agent may have armed them.
+        /// The state of the layers is not known. This is also the initial state, because a previous
+        /// run of this agent may have armed them.
         UNKNOWN,
         ARMED,
         DISARMED
@@ -31,13 +33,14 @@ final class Fence {
         this.deadline = deadline;
     }
 
-    /// What a rung that is wanted lacks, in words for an operator; null when nothing.
+    /// Returns a message for operators about a configured fencing layer that is unavailable, or
+    /// null if there is none.
     @Nullable String missing() {
         return missing;
     }
 
-    /// Before anything is decided: stands down where that is safe or the operator has the server
-    /// in hand, and otherwise sees to it that a primary's deadline is known.
+    /// Updates the layers before each decision. They are disarmed if that is safe or if the cluster
+    /// is paused. Otherwise, they are given the deadline of a server that may be a primary.
     void observed(LocalPostgres postgres, boolean inPause) {
         paused = inPause;
         if (paused || Disarming.isSafe(postgres)) {
@@ -52,36 +55,38 @@ final class Fence {
         }
     }
 
-    /// Before the leader key is asked for under a server that is a primary already, as one is when
-    /// a pause ends: this agent may freeze as soon as the key is ours, and nobody else would know
-    /// when it runs out.
+    /// Arms the layers before the leader key is requested for a server that is already a primary,
+    /// for example at the end of a pause. This agent could freeze right after it acquires the key,
+    /// and nothing else would then know when the lease expires.
     ///
-    /// @param promised the least that the key can last if it is won now.
-    /// @return why it must not be asked for; null when it may.
+    /// @param promised the earliest expiry of the lease if it is acquired now.
+    /// @return why the key must not be requested; null if it may be.
     @Nullable String beforeClaim(LocalPostgres postgres, WriteDeadline.Term promised) {
-        // One that may have heard of an earlier deadline keeps it: nothing is proven yet.
+        // A layer that may have received an earlier deadline keeps that deadline, because the new
+        // lease is not confirmed yet.
         return !paused && engaged == Engaged.DISARMED && postgres.mayBePrimary()
                 ? arm(promised)
                 : null;
     }
 
-    /// After a renewal has been proven.
+    /// Passes the new deadline to the layers after a confirmed renewal or failsafe round.
     void extended(LocalPostgres postgres) {
         if (!paused && (engaged == Engaged.ARMED || postgres.mayBePrimary())) {
             arm();
         }
     }
 
-    /// After the deadline was moved back, before the key is moved.
+    /// Passes a shortened deadline to the layers, before the leader key is moved to a shorter
+    /// lease.
     ///
-    /// @return why the key must stay where it is; null when it may be moved.
+    /// @return why the key must stay on its current lease; null if it may be moved.
     @Nullable String limited() {
         return paused || engaged == Engaged.DISARMED ? null : arm();
     }
 
-    /// Before something that makes a primary.
+    /// Arms the layers before a step that produces a primary.
     ///
-    /// @return why it must not; null when it may.
+    /// @return why the step must not run; null if it may.
     @Nullable String beforePrimary() {
         return arm();
     }

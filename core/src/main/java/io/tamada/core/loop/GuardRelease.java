@@ -7,13 +7,13 @@ import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader leaves for the case that its agent and its server both die.
+/// Determines what a leader prepares for the case that both its agent and its server crash.
 public final class GuardRelease {
 
     private GuardRelease() {}
 
-    /// The leader key to delete then, once the guard has found no process of the instance; null
-    /// where the lease has to run out.
+    /// Returns the leader key to delete in that case, once the guard has found that no process of
+    /// the instance remains. Returns null if the lease has to expire instead.
     public static @Nullable LeaderKey key(Snapshot turn) {
         ClusterView view = turn.view();
         if (view == null || view.leader() == null || !(turn.lease() instanceof LeaderLease.Held)) {

@@ -29,13 +29,14 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The whole program: read, decide, run the plan, publish what is known, say how long to sleep.
+/// The HA loop. Each cycle gathers the facts, makes a decision, runs its plan, publishes a
+/// snapshot, and returns how long to sleep.
 ///
-/// One thread calls `tick`; whoever knows that the world has changed only shortens its sleep. Not
-/// thread-safe, except for {@link #requestShutdown()}.
+/// A single thread calls [#tick()]. Events, such as a change in the DCS, only shorten that thread's
+/// sleep. This class is not thread-safe, except for [#requestShutdown()].
 public final class HaLoop {
 
-    /// The doors to the world.
+    /// The interfaces through which the HA loop reaches external systems.
     public record Ports(
             ClusterStore store,
             PostgresControl postgres,
@@ -64,11 +65,14 @@ public final class HaLoop {
     private Action.@Nullable Exit exitOnceStopped;
     private long ticks;
 
-    /// @param profile what this agent says of itself; asked at every tick, since a reload may
-    ///     change it.
-    /// @param localSettings merges the local configuration file over the dynamic configuration.
-    /// @param bootstrap the first dynamic configuration, should this agent create the cluster; it
-    ///     counts while the store has none, so that the first server already starts with it.
+    /// Creates the HA loop.
+    ///
+    /// @param profile supplies this member's own settings. It is called in every cycle, because a
+    ///     reload may change them.
+    /// @param localSettings applies the local configuration file on top of the dynamic
+    ///     configuration.
+    /// @param bootstrap the initial dynamic configuration, in case this agent creates the cluster.
+    ///     It applies while the DCS has none, so that the first server already starts with it.
     public HaLoop(
             Ports ports,
             Supplier<MemberProfile> profile,
@@ -100,20 +104,21 @@ public final class HaLoop {
         this.memory = Memory.fresh(ports.time().now());
     }
 
-    /// From the next tick on, the server is stopped and leadership handed over. Any thread.
+    /// Requests a shutdown. Starting with the next cycle, the server is stopped and the leader lock
+    /// is released. Any thread may call this method.
     public void requestShutdown() {
         runMode = RunMode.SHUT_DOWN;
     }
 
-    /// Set once a decision has asked to end the agent.
+    /// Returns the exit that a decision has requested, or null while the agent is to keep running.
     public Action.@Nullable Exit exit() {
         Action.Exit last = runner.exit();
         return last != null && exitOnceStopped != null ? exitOnceStopped : last;
     }
 
-    /// One turn.
+    /// Runs one cycle.
     ///
-    /// @return how long to sleep at most before the next one.
+    /// @return the longest time to sleep before the next cycle.
     public Duration tick() {
         Monotonic began = ports.time().now();
         Observation facts = reader.read(profile.get(), memory, began);
@@ -181,8 +186,9 @@ public final class HaLoop {
         return failure;
     }
 
-    /// Who holds the lease over a server that may be a primary does not just end: the lease would
-    /// run out under a server that nobody watches, and another primary would appear beside it.
+    /// Turns an exit into a clean shutdown if this member holds the lease and its server may be a
+    /// primary. Otherwise the lease would expire while the server runs unsupervised, and a second
+    /// primary would appear.
     private void endInOrder(Observation seen) {
         Action.Exit wanted = runner.exit();
         if (wanted != null

@@ -25,14 +25,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Whom this node has met, and where: places come from lists, from records and from memory,
-/// and only a greeting says who is there.
+/// Tracks the nodes that this node has discovered, and their addresses. Addresses come from seed
+/// lists, from node records in etcd, and from the locally stored cluster state. Only a discovery
+/// handshake establishes which node is at an address.
 final class KnownNodes {
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration GREET_TIMEOUT = Duration.ofSeconds(2);
 
-    /// So long the same nodes have to be there before a cluster is founded.
+    /// The set of discovered nodes must stay unchanged for this long before a cluster is
+    /// bootstrapped.
     private static final Duration STABLE = Duration.ofSeconds(5);
 
     private final Locations locations;
@@ -41,9 +43,9 @@ final class KnownNodes {
     private List<LocationAnswer> answers = List.of();
     private final TreeMap<NodeId, Greeting> met = new TreeMap<>();
 
-    /// Who was met last at each door that is still tried. A node may have several, as by its name
-    /// and by the address that is listed; and an address that is given anew is no sign of who had
-    /// it before.
+    /// The node that last responded at each endpoint that is still being probed. A node may have
+    /// several endpoints, such as its host name and its listed address. An address may be
+    /// reassigned, so it says nothing about the node that had it before.
     private final Map<Door, NodeId> doors = new LinkedHashMap<>();
 
     private final TreeMap<NodeId, Long> unreachable = new TreeMap<>();
@@ -61,7 +63,7 @@ final class KnownNodes {
         return answers;
     }
 
-    /// Greets everybody who is known or listed.
+    /// Performs the discovery handshake with every known or listed address.
     void greet(
             ThisNode me,
             Collection<NodeRecord> records,
@@ -106,9 +108,10 @@ final class KnownNodes {
         look(me, records, wallMillis);
     }
 
-    /// A listed address at which this node answers is where the others look for it. Behind a
-    /// translation of addresses its inner one answers to itself as well, and to nobody else; it
-    /// counts only where there is no list at all.
+    /// Determines this node's own address. A listed address at which this node responds is the one
+    /// that the other nodes use. Behind NAT, the node can also reach itself at its internal
+    /// address, which no other node can reach. An unlisted address is therefore used only if there
+    /// is no seed list.
     private void meetOurselves(NavigableSet<String> hosts, String present) {
         ownHosts = hosts;
         NavigableSet<String> reached = new TreeSet<>(hosts);
@@ -124,7 +127,7 @@ final class KnownNodes {
         all.putIfAbsent(host + " " + port, new Door(host, port));
     }
 
-    /// Whom nobody greets for is tried on every port.
+    /// Probes all ports of each recorded node that did not respond to the handshake.
     private void look(ThisNode me, Collection<NodeRecord> records, long wallMillis) {
         TreeMap<NodeId, NodeAddress> quiet = new TreeMap<>();
         for (NodeRecord record : records) {
@@ -151,7 +154,7 @@ final class KnownNodes {
                 .toList();
     }
 
-    /// Where the others reach us, as far as is known.
+    /// Returns the address at which the other nodes reach this node, as far as it is known.
     NodeAddress address(ThisNode me) {
         if (me.hostGiven() || ownHost == null) {
             return me.address();
@@ -164,7 +167,7 @@ final class KnownNodes {
                                 : ownHost);
     }
 
-    /// Whether that is known, and not only guessed.
+    /// Returns whether this node's address is known, rather than only assumed.
     boolean knowsAddress(ThisNode me) {
         return me.hostGiven() || ownHost != null;
     }
@@ -184,7 +187,7 @@ final class KnownNodes {
         return new TreeSet<>(sees(me));
     }
 
-    /// Who is at which host, as records and greetings have it.
+    /// Returns the nodes at each host, according to the node records and the handshakes.
     Map<String, Set<NodeId>> places(ThisNode me, Collection<NodeRecord> records) {
         Map<String, Set<NodeId>> places = new TreeMap<>();
         doors.forEach((door, node) -> put(places, door.host(), node));
@@ -197,8 +200,8 @@ final class KnownNodes {
         places.computeIfAbsent(host, _ -> new TreeSet<>()).add(node);
     }
 
-    /// How many places are listed; zero when no list names anybody who lives (rule D1). Without any
-    /// source there is only this node.
+    /// Returns the number of listed hosts, or zero if no list contains a live node (rule D1 in ADR
+    /// 0015). If no discovery source is configured, only this node is counted.
     int listed(ThisNode me) {
         if (answers.isEmpty()) {
             return 1;

@@ -17,10 +17,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers what the last leader has written of how far it came and of whom its commits waited
-/// for. A leader writes such a key again when somebody has deleted it by hand; where the leader is
-/// gone as well, who may lead is still judged by what the key said. What an earlier life of the
-/// agent has recorded counts unless somebody has led since.
+/// Remembers the last leader's `status` and `sync` keys, which hold its WAL position and its
+/// synchronous standbys.
+///
+/// A leader rewrites these keys if they are deleted manually. If the leader is gone as well,
+/// eligibility is still judged by the remembered values. Values that a previous run of the agent
+/// recorded apply unless a promotion has happened since.
 final class LastLeaderKeys {
 
     private final @Nullable ClusterRecord earlier;
@@ -30,21 +32,26 @@ final class LastLeaderKeys {
 
     private final SortedMap<String, Lsn> logicalSlots = new TreeMap<>();
 
-    /// Since when the store had been doubted as it showed that; null when it was not.
+    /// Since when the DCS had been stale at the time when the `sync` key was read; null if it was
+    /// not stale.
     private @Nullable Monotonic syncWithin;
 
-    /// @param earlier what an earlier life has recorded; null when there is nothing.
+    /// Creates an instance that can fall back on the cluster record.
+    ///
+    /// @param earlier the record that a previous run of the agent left; null if there is none.
     LastLeaderKeys(@Nullable ClusterRecord earlier) {
         this.earlier = earlier;
     }
 
-    /// @param view as the store has just shown it.
-    /// @param synchronous whether the configuration asks for synchronous replication: without it
-    ///     the leader takes the `sync` key away itself.
-    /// @param doubtedSince since when the store as a whole is not to be believed, null when it is:
-    ///     whose commits had been promised by then is decided by other rules, but a leader may have
-    ///     given new promises since.
-    /// @return the view, with what is missing in it while there is no leader.
+    /// Remembers the keys in the view, and fills in missing keys while there is no leader.
+    ///
+    /// @param view the state that was just read from the DCS.
+    /// @param synchronous whether synchronous mode is on. If it is off, the leader deletes the
+    ///     `sync` key deliberately.
+    /// @param doubtedSince since when the DCS has been stale; null if it is not stale. Other rules
+    ///     protect the commits that were acknowledged before then, but a `sync` key that a leader
+    ///     has written since then applies.
+    /// @return the view, completed with the remembered values if there is no leader.
     ClusterView complete(ClusterView view, boolean synchronous, @Nullable Monotonic doubtedSince) {
         if (!synchronous) {
             sync = null;
@@ -80,9 +87,9 @@ final class LastLeaderKeys {
                 : view;
     }
 
-    /// Where a permanent logical slot was last, for a view that does not say it: a Patroni that
-    /// gives the lead away leaves it out. Taken for new, a slot would be made anew, and skip
-    /// changes.
+    /// Adds the last known position of each permanent logical slot that the view lacks. A Patroni
+    /// agent omits these positions when it steps down. Without its position, a slot would be
+    /// treated as new and recreated, and it would skip changes.
     ClusterView withSlots(ClusterView view, SlotSettings settings) {
         SortedMap<String, Lsn> told = view.status().slots();
         SortedMap<String, Lsn> all = new TreeMap<>(told);

@@ -2,7 +2,7 @@ package io.tamada.core.loop;
 
 import io.tamada.core.membership.MembershipStatus;
 
-/// Where the membership loop publishes its status; read by any thread.
+/// Holds the latest status of the membership loop. Any thread may read it.
 public final class MembershipBoard {
 
     private volatile MembershipStatus latest = MembershipStatus.NOTHING;

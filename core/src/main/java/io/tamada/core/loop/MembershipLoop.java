@@ -43,25 +43,27 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Brings this node into the etcd cluster, and looks after the membership of all while it has the
-/// turn. One thread calls `tick`.
+/// Joins this node to the etcd cluster, and manages the etcd membership of all nodes while this
+/// node holds the membership lock. A single thread calls [#tick()].
 public final class MembershipLoop {
 
-    /// While a node is on its way, or a change is.
+    /// The interval between cycles while this node is joining or a membership change is in
+    /// progress.
     private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
     private static final Duration PAUSE = Duration.ofSeconds(10);
 
-    /// Between two rounds of lists and greetings, once the node has its place.
+    /// The interval between discovery rounds once this node has joined.
     private static final Duration ROUND = Duration.ofSeconds(30);
 
-    /// So long a node looks often for others that want a vote: until there are three, the death of
-    /// one ends the cluster.
+    /// For this long after it first reads the member list, a node polls frequently for other nodes
+    /// that want to become voting members. Until there are three voting members, the loss of one
+    /// makes etcd unavailable.
     private static final Duration BEGINNING = Duration.ofMinutes(2);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// The doors to the world.
+    /// The interfaces through which the membership loop reaches external systems.
     public record Ports(
             Locations locations,
             Greeters greeters,
@@ -72,7 +74,8 @@ public final class MembershipLoop {
             TimeSource time,
             MembershipJournal journal) {}
 
-    /// The pure parts.
+    /// The pure planning functions, one for this node's own etcd member and one for the whole
+    /// cluster.
     public record Planners(
             Function<BeginningFacts, BeginningPlan> own,
             Function<MembershipFacts, MembershipPlan> all) {
@@ -80,7 +83,7 @@ public final class MembershipLoop {
         public static final Planners USUAL =
                 new Planners(BeginningPlanner::plan, MembershipPlanner::plan);
 
-        /// Says what would be done about the others, and does none of it.
+        /// Planners for a dry run, which report the changes to other members but do not make them.
         public static final Planners DRY =
                 new Planners(
                         BeginningPlanner::plan,
@@ -118,7 +121,7 @@ public final class MembershipLoop {
         this(ports, settings, thisNode, board, Planners.USUAL);
     }
 
-    /// With other planners: for those who test what a wrong one does.
+    /// Creates a loop with other planners, for a dry run or to test the effect of a faulty planner.
     public MembershipLoop(
             Ports ports,
             MembershipSettings settings,
@@ -146,9 +149,9 @@ public final class MembershipLoop {
         }
     }
 
-    /// One turn.
+    /// Runs one cycle.
     ///
-    /// @return how long to sleep at most before the next one.
+    /// @return the longest time to sleep before the next cycle.
     public Duration tick() {
         ThisNode me = thisNode.get();
         meet(me);
@@ -196,13 +199,14 @@ public final class MembershipLoop {
         return hurried ? SHORT_PAUSE : PAUSE;
     }
 
-    /// Lets another node manage the membership at once. Called when this node shuts down.
+    /// Releases the membership lock so that another node can take it at once. This is called when
+    /// the node shuts down.
     public void resign() {
         turn.giveBack();
     }
 
-    /// From the next cycle on the recovered etcd answers, and the usual rules make this node
-    /// rejoin.
+    /// Stops the local etcd member, which a recovered etcd cluster has superseded. From the next
+    /// cycle on, the recovered cluster responds, and the normal rules make this node rejoin.
     private Duration stopSuperseded(ThisNode me) {
         ports.etcd().stop();
         members = null;
@@ -212,7 +216,8 @@ public final class MembershipLoop {
         return SHORT_PAUSE;
     }
 
-    /// Whether this is the primary's node in a cluster of two, and the standby's node still votes.
+    /// Returns whether this is the primary's node in a two-node cluster in which the standby's node
+    /// is still a voting member.
     private static boolean awaitsOnlyVote(ThisNode me, Members read) {
         return me.name().equals(me.primary())
                 && read.members().size() == 2
@@ -235,14 +240,15 @@ public final class MembershipLoop {
                 && read.voters() < Math.min(settings.founders(), MembershipSettings.MOST_VOTERS);
     }
 
-    // --- what is known ---
+    // --- Gathering facts ---
 
     private void meet(ThisNode me) {
         Monotonic now = ports.time().now();
         if (members != null && lastRound != null && lastRound.until(now).compareTo(ROUND) < 0) {
             return;
         }
-        // The first greeting is for others who begin, too.
+        // This node starts to respond to handshakes first, because other nodes may be starting at
+        // the same time.
         if (lastRound == null) {
             answerGreetings(me);
         }
@@ -305,7 +311,8 @@ public final class MembershipLoop {
         return 0;
     }
 
-    /// The cluster whose word counts; zero when it is not known yet.
+    /// Returns the ID of the etcd cluster whose responses are trusted, or zero if it is not known
+    /// yet.
     private long clusterWanted(BeginningFacts.Disk disk) {
         if (known != null && known.clusterId() != 0) {
             return known.clusterId();
@@ -329,8 +336,9 @@ public final class MembershipLoop {
         return 0;
     }
 
-    /// Our own member first, then the voters, then the learners, which may be promoted at any time.
-    /// While etcd does not answer, also every node that says that it is in the cluster.
+    /// Returns the etcd endpoints in order of preference: this node's own member, the voting
+    /// members, and then the learners, which may be promoted at any time. While etcd is
+    /// unreachable, every node that reports that it is in the cluster is added.
     private List<String> clientUrls(ThisNode me, BeginningFacts.Disk disk, long wanted) {
         LinkedHashSet<String> urls = new LinkedHashSet<>();
         List<EtcdMember> listed =
@@ -358,7 +366,7 @@ public final class MembershipLoop {
         return List.copyOf(urls);
     }
 
-    /// Learners answer no linearizable reads.
+    /// Returns whether this node's member is a learner. Learners do not serve linearizable reads.
     private static boolean isLearner(List<EtcdMember> members, ThisNode me) {
         return members.stream()
                 .anyMatch(member -> member.learner() && member.name().equals(me.id().value()));
@@ -381,7 +389,7 @@ public final class MembershipLoop {
                 missing);
     }
 
-    // --- this node's own member ---
+    // --- Managing this node's own etcd member ---
 
     private void follow(BeginningPlan plan, ThisNode me) {
         NodeAddress address = knownNodes.address(me);
@@ -397,8 +405,8 @@ public final class MembershipLoop {
                 }
             }
             case Way.Choose(NodeId founder) -> {
-                // We may have been the founder until now, and a start that has failed is tried
-                // again until it is taken back.
+                // This node may have been the founder until now, and a failed start of etcd is
+                // retried until it is cancelled.
                 ports.etcd().stop();
                 LocalEtcd.Observed own = ports.etcd().observe();
                 if (!own.running() && own.disk() == LocalEtcd.Disk.EMPTY) {
@@ -422,7 +430,8 @@ public final class MembershipLoop {
         }
     }
 
-    /// The cluster stays known: nothing is ever founded here again.
+    /// Forgets this node's member ID but keeps the cluster ID, so that this node never bootstraps a
+    /// new etcd cluster.
     private void startOver(long clusterId) {
         if (known != null) {
             keep(new KnownCluster(clusterId, 0, known.members(), known.nodes(), known.founder()));
@@ -466,7 +475,7 @@ public final class MembershipLoop {
         return true;
     }
 
-    // --- all nodes ---
+    // --- Managing the membership of all nodes ---
 
     private boolean writeRecord(ThisNode me, boolean lostMember) {
         Monotonic now = ports.time().now();
@@ -519,7 +528,8 @@ public final class MembershipLoop {
         return true;
     }
 
-    /// Nobody removes itself: who has to go leaves the turn to the others.
+    /// Runs one step of membership management. A node never removes itself, so a node that has to
+    /// leave releases the membership lock to the others.
     private MembershipTurn.Result lookAfterAll(ThisNode me, Members read, boolean lost) {
         boolean othersStay =
                 records.stream().anyMatch(node -> !node.id().equals(me.id()) && !node.leaves());
@@ -531,7 +541,7 @@ public final class MembershipLoop {
         return turn.run(me, read.members(), records, watch);
     }
 
-    // --- what others learn ---
+    // --- Publishing this node's state ---
 
     private void answerGreetings(ThisNode me) {
         ports.greeters()

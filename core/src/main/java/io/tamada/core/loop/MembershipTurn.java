@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Looks after the membership of all, while this node has the turn to.
+/// Manages the etcd membership of all nodes while this node holds the membership lock.
 final class MembershipTurn {
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -53,7 +53,8 @@ final class MembershipTurn {
         this.leaderMovedAt = voterGoneAt;
     }
 
-    /// To be told of every list, with or without the turn.
+    /// Records a member list. This must be called for every list that is read, whether or not this
+    /// node holds the lock.
     void saw(List<EtcdMember> members, Monotonic now) {
         int before = voters;
         voters = (int) members.stream().filter(member -> !member.learner()).count();
@@ -71,7 +72,10 @@ final class MembershipTurn {
         }
     }
 
-    /// @return what was decided, and whether something was changed.
+    /// Plans and applies at most one membership change, if this node holds the lock or can acquire
+    /// it.
+    ///
+    /// @return the decision, and whether a change was attempted.
     Result run(
             ThisNode me, List<EtcdMember> members, List<NodeRecord> records, AbsenceWatch watch) {
         if (!holds(me)) {
@@ -86,7 +90,8 @@ final class MembershipTurn {
             giveBack();
             return new Result(plan.step(), false);
         }
-        // The answer may come late, and then another node has the turn.
+        // A request that is sent shortly before the lock expires could take effect when another
+        // node holds the lock.
         if (turnUntil == null
                 || ports.time().now().plus(TIMEOUT.multipliedBy(2)).isAtOrAfter(turnUntil)) {
             return new Result(plan.step(), false);
@@ -120,7 +125,7 @@ final class MembershipTurn {
         Monotonic now = ports.time().now();
         List<NodeSight> nodes = new ArrayList<>();
         records.forEach(record -> nodes.add(watch.sight(record, now)));
-        // Whoever has had more tries to join comes later.
+        // Nodes that have had more attempts to join are considered later.
         nodes.sort(
                 Comparator.comparingInt(
                                 (NodeSight node) -> tried.getOrDefault(node.record().id(), 0))

@@ -6,31 +6,34 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How long the loop sleeps between its turns. They follow each other by the clock, not by the end
-/// of the last one; and neither a failing plan nor a rule that repeats itself may spin.
+/// Computes how long the HA loop sleeps between cycles. The interval is measured from the start of
+/// a cycle, not from its end. Neither a failing plan nor a repeating rule may cause a busy loop.
 final class Pace {
 
-    /// Between ticks whose plan has failed, or which repeat a rule that wants to go on at once.
+    /// The back-off step after a cycle whose plan failed, or that repeated a rule that asks for an
+    /// immediate next cycle.
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private static final Duration RETRY_PAUSE_LIMIT = Duration.ofSeconds(1);
 
-    /// So many turns may follow each other at once when each has another rule; two rules that
-    /// hand the turn to each other for ever must not spin either.
+    /// This many cycles may follow each other without a delay if each has a different rule than the
+    /// one before. The limit keeps two rules that alternate forever from causing a busy loop.
     private static final int HURRIED_LIMIT = 10;
 
-    /// A stop or a promotion is usually over by then, and nobody is woken in the middle of it.
+    /// The longest sleep after an operation has begun. A stop or a promotion is usually complete by
+    /// then, so the other members are not woken in the middle of it.
     private static final Duration NEWS_PAUSE = Duration.ofMillis(200);
 
     private @Nullable RuleId lastRule;
     private int hurriedTicks;
     private int hurriedInARow;
 
-    /// @param failed whether a step of the plan could not be done.
-    /// @param hasBegun whether the plan has begun an operation, which is news for the others: they
-    ///     hear it in the next turn.
-    /// @param renewalDue when the lease that we hold wants its next renewal; null when we hold
-    ///     none.
+    /// Returns the time to sleep after a cycle.
+    ///
+    /// @param failed whether a step of the plan failed.
+    /// @param hasBegun whether the plan started an operation. The next cycle publishes that to the
+    ///     other members.
+    /// @param renewalDue when the lease is due for renewal; null if this member holds none.
     Duration sleep(
             Decision decision,
             boolean failed,
@@ -58,8 +61,8 @@ final class Pace {
         }
         Duration left = decision.nextTick().minus(began.until(now));
         if (renewalDue != null) {
-            // A turn that found the last renewal fresh did not renew: the next one comes in time
-            // for a round of retries before the server would have to be stopped.
+            // A cycle skips the renewal if the last one is recent. The next cycle must come early
+            // enough for a full round of retries before the server would have to be stopped.
             Duration untilDue = now.until(renewalDue);
             left = shorter(left, untilDue.compareTo(RETRY_PAUSE) < 0 ? RETRY_PAUSE : untilDue);
         }

@@ -28,11 +28,11 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the steps of a plan in order and stops at the first that fails. The only writer of
-/// {@link WriteDeadline}, together with {@link HaLoop}.
+/// Runs the steps of a plan in order, and stops at the first step that fails. Only this class and
+/// [Failsafe] change the [WriteDeadline].
 final class PlanRunner {
 
-    /// The least time given to a call, however close the deadline is.
+    /// The minimum timeout of a call, however close the deadline is.
     private static final Duration CALL_FLOOR = Duration.ofMillis(100);
     private static final String TOO_LATE = "the lease does not cover this moment";
 
@@ -75,14 +75,16 @@ final class PlanRunner {
         this.firstConfigJson = firstConfigJson;
     }
 
-    /// What the steps need to know besides themselves.
+    /// The information that the steps need in addition to their own fields.
     ///
-    /// @param configuredTtl which a Patroni may go by, however short it is.
+    /// @param configuredTtl the `ttl` as it is configured, which a Patroni agent may use however
+    ///     short it is.
     record Context(ClusterView view, LeaseTiming timing, Duration configuredTtl) {}
 
-    /// The step that failed and why; null when all were done.
+    /// The step of a plan that failed, and the reason.
     ///
-    /// @param raceLost whether that is all: somebody else has won the leader key.
+    /// @param raceLost whether the only failure is that another member acquired the leader lock
+    ///     first.
     record Failure(Action action, String reason, boolean raceLost) {}
 
     @Nullable Failure run(List<Action> plan, Context context) {
@@ -97,14 +99,16 @@ final class PlanRunner {
         return null;
     }
 
-    /// The one place where belief in leadership is formed.
+    /// Derives the state of the leader lease from a read of the DCS. This is the only place where
+    /// the agent concludes that it is the leader.
     LeaderLease lease(ReadOutcome read, MemberName self) {
         Monotonic now = time.now();
         WriteDeadline.Term term = deadline.current();
         switch (read) {
             case ReadOutcome.View(ClusterView view, boolean holdsLeaderKey, _) -> {
                 if (holdsLeaderKey) {
-                    // Ours, but if no renewal was proven yet, there is nothing to write under.
+                    // This member holds the key, but it may not write until a renewal has been
+                    // confirmed.
                     return new LeaderLease.Held(term == null ? now : term.mayWriteUntil());
                 }
                 if (view.leader() == null) {
@@ -136,13 +140,13 @@ final class PlanRunner {
         return new StoreWrites(unprovenRenewals, statusWrittenAt, syncDoubt);
     }
 
-    /// When the lease that we hold wants its next renewal; null when we hold none.
+    /// Returns when the lease is due for renewal, or null if this member holds none.
     @Nullable Monotonic renewalDue(LeaseTiming timing) {
         Monotonic counted = Failsafe.later(provenSentAt, failsafe.roundSentAt());
         return counted == null ? null : counted.plus(timing.loopWait());
     }
 
-    /// When the last proven renewal was sent; null when we hold no lease.
+    /// Returns when the last confirmed renewal was sent, or null if this member holds no lease.
     @Nullable Monotonic provenSentAt() {
         return provenSentAt;
     }
@@ -159,18 +163,20 @@ final class PlanRunner {
         exit = null;
     }
 
-    /// The leader key is gone. What the others have consented to outlives it, and no more than
-    /// that; the next reading tells whether somebody leads in spite of it.
+    /// Handles the loss of the leader key. The write deadline then lasts only as long as the
+    /// failsafe acknowledgements, if there are any. The next read of the DCS shows whether another
+    /// member has become the leader in spite of them.
     void lostKey() {
         if (!failsafe.limit(time.now())) {
             revoke();
             return;
         }
-        // The key is gone already: a rung that does not confirm changes nothing about that.
+        // The key is gone already, so it makes no difference whether every fencing layer confirms
+        // the deadline.
         String _ = fence.limited();
     }
 
-    /// Leadership was seen to be lost.
+    /// Revokes the write deadline, because this member is known to be the leader no longer.
     void revoke() {
         deadline.revoke();
         failsafe.revoke();
@@ -180,8 +186,8 @@ final class PlanRunner {
 
     private @Nullable String step(Action action, Context context) {
         if (speaksAsLeader(action) && !deadline.covers(time.now())) {
-            // After a long pause the key may be there again, as an old snapshot of the store has
-            // it, while another leader has written since.
+            // After a long freeze, a DCS that was restored from an old snapshot may show this
+            // member's key again, although another leader has written since.
             return TOO_LATE;
         }
         Duration timeout = timeout(context.timing());
@@ -262,7 +268,8 @@ final class PlanRunner {
         };
     }
 
-    /// Whether others judge by this who may lead next.
+    /// Returns whether the step writes a key that other members use to decide who may be the next
+    /// leader.
     private static boolean speaksAsLeader(Action action) {
         return action instanceof Action.WriteSync
                 || action instanceof Action.WriteStatus
@@ -270,7 +277,7 @@ final class PlanRunner {
                 || action instanceof Action.WriteFailsafe;
     }
 
-    /// Why the leader key may not be asked for now; null when it may.
+    /// Returns why the leader key must not be requested now, or null if it may be.
     private @Nullable String mayNotClaim(Context context) {
         String promised = failsafe.claim();
         return promised != null
@@ -281,17 +288,21 @@ final class PlanRunner {
                                 time.now().plus(context.timing().ttl()), context.timing()));
     }
 
-    /// No call may take so long that the loop misses the moment to stop the server; and none to a
-    /// store that is silent may use up the time in which the others can be asked for consent.
+    /// Returns the timeout of a DCS call. No call may take so long that the HA loop misses the
+    /// moment to stop the server. A call to an unreachable DCS must also leave time for a failsafe
+    /// round.
     Duration timeout(LeaseTiming timing) {
         return timeout(timing, failsafe.canAsk() ? 2 : 1);
     }
 
-    /// @param shares into how many parts the time that is left is divided; one is for this call.
+    /// Returns a timeout that fits into the time until the server has to be stopped.
+    ///
+    /// @param shares the number of parts into which that time is divided. This call gets one part.
     private Duration timeout(LeaseTiming timing, int shares) {
         Duration usual = Part.half(timing.retryTimeout());
         if (failsafe.keeps(time.now()) && timing.loopWait().compareTo(usual) < 0) {
-            // The sooner the others are asked again, the longer one of them may take to come back.
+            // The sooner the next failsafe round begins, the more time an unreachable member has to
+            // come back.
             usual = timing.loopWait();
         }
         WriteDeadline.Term term = deadline.current();
@@ -321,7 +332,8 @@ final class PlanRunner {
     private @Nullable String renew(Context context, Duration timeout) {
         Duration wanted = context.timing().ttl();
         WriteDeadline.Term term = deadline.current();
-        // The old lease runs out by its old ttl, however rarely the new timing wants to renew.
+        // The old lease expires according to its old `ttl`, even if the new timings call for less
+        // frequent renewals.
         boolean sameTtl = term != null && term.timing().ttl().equals(wanted);
         if (sameTtl
                 && unprovenRenewals == 0
@@ -376,8 +388,8 @@ final class PlanRunner {
         fence.extended(postgres.observe());
     }
 
-    /// A server that may accept writes keeps its lease: the rules do not ask for this, and if
-    /// they did it would be refused here.
+    /// Releases the leader lock, unless the server may accept writes. The rules never request a
+    /// release in that state, and this check is a second safeguard.
     private @Nullable String release(Duration timeout) {
         if (postgres.observe().mayBePrimary()) {
             return "the server may still be a primary";
@@ -386,9 +398,9 @@ final class PlanRunner {
         return written(store.releaseLeadership(timeout));
     }
 
-    /// Positions change all the time; the others are woken by every write, so a record in which
-    /// only positions have changed waits for its turn. One that the store does not show, or shows
-    /// as it was on another timeline, is written.
+    /// Publishes the member record. WAL positions change constantly, and every write wakes the
+    /// other members, so a record in which only positions have changed waits for the next regular
+    /// cycle. The record is always written if the DCS lacks it or shows it with another timeline.
     private @Nullable String publish(Member member, Context context, Duration timeout) {
         Monotonic now = time.now();
         Member shown = context.view().member(member.name());
@@ -415,15 +427,16 @@ final class PlanRunner {
                 .build();
     }
 
-    /// Whether something done at `at` need not be done again yet: a wake-up between two turns is
-    /// no reason to.
+    /// Returns whether something that was done at the given instant need not be repeated yet. A
+    /// wake-up between two regular cycles is no reason to repeat it.
     private static boolean isFresh(@Nullable Monotonic at, Monotonic now, LeaseTiming timing) {
         return at != null && now.isBefore(at.plus(Part.half(timing.loopWait())));
     }
 
     private @Nullable String createConfig(Duration timeout) {
         return switch (store.createConfig(firstConfigJson.get(), timeout)) {
-            // Somebody else's configuration is as good: the first one counts.
+            // A refusal means that another member wrote a configuration first, which is equally
+            // valid.
             case WriteOutcome.Done _, WriteOutcome.Refused _ -> null;
             case WriteOutcome.Unknown(String reason) -> reason;
         };
@@ -460,8 +473,9 @@ final class PlanRunner {
         };
     }
 
-    /// Whoever makes a primary has a lease for it and has told those who would end it. That takes
-    /// a moment, so the lease is looked at again.
+    /// Returns why a primary must not be started or promoted now, or null if it may be. The member
+    /// must hold a valid lease and must have armed the fencing layers. Arming takes time, so the
+    /// lease is checked again afterwards.
     private @Nullable String whyNoPrimary() {
         String promised = failsafe.claim();
         if (promised != null) {

@@ -25,15 +25,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps this member's own record of its cluster, and with it the terms of its consent to others:
-/// consent is given only under a record that is on the disk, so that the next life of this agent
-/// knows of it.
+/// Maintains this member's cluster record on disk, and the conditions under which the member
+/// acknowledges a leader in failsafe mode. An acknowledgement is given only under a record that is
+/// already durable, so that the next run of this agent knows that it may be bound by one.
 final class RecordKeeper {
 
     private static final Duration GROWTH_KEPT_EVERY = Duration.ofMinutes(1);
 
-    /// So long a member may be away from a cluster that is led before it counts no more: after an
-    /// outage of the store the members come back to it one by one, the leader perhaps first.
+    /// A member stays in the record for this long after it has disappeared from a cluster that has
+    /// a leader. After a DCS outage, the members reappear one by one, and the leader may be the
+    /// first.
     private static final Duration ABSENT_KEPT_FOR = Duration.ofMinutes(5);
 
     private final StoreLossPorts ports;
@@ -42,7 +43,7 @@ final class RecordKeeper {
     private final StaleStoreWatch doubts;
     private @Nullable Monotonic growthKeptAt;
 
-    /// Since when a member has been away from a cluster that is led.
+    /// Since when each member has been absent from a cluster that has a leader.
     private final SortedMap<String, Monotonic> awaySince = new TreeMap<>();
     private @Nullable ClusterConfig lastConfig;
     private final @Nullable ClusterConfig configInData;
@@ -52,7 +53,8 @@ final class RecordKeeper {
         ClusterRecord earlier = ports.records().earlier();
         record = earlier;
         if (earlier != null && earlier.failsafe().released()) {
-            // From here on consent can be given again.
+            // The mark of a clean shutdown is removed, because this run may give acknowledgements
+            // again.
             record =
                     earlier.withFailsafe(
                             new ClusterRecord.Failsafe(
@@ -73,8 +75,8 @@ final class RecordKeeper {
         ports.board().update(terms(null, null));
     }
 
-    /// Before this instant an earlier life of this agent may have a consent in force; null when it
-    /// has none.
+    /// Returns the instant until which an acknowledgement by a previous run of this agent may be
+    /// active, or null if there can be none.
     @Nullable Monotonic barredUntil() {
         return barredUntil;
     }
@@ -83,8 +85,8 @@ final class RecordKeeper {
         return record;
     }
 
-    /// The agent ends in order: no consent is given any more, and when none is in force the next
-    /// life is to know that it need not wait.
+    /// Stops giving failsafe acknowledgements when the agent exits cleanly. If none is active, that
+    /// is recorded, so that the next run of the agent need not wait.
     void release(Monotonic now) {
         ports.board().update(FailsafeBoard.Terms.OFF);
         boolean bound =
@@ -98,14 +100,14 @@ final class RecordKeeper {
         }
     }
 
-    /// Whether a member had been gone for a ttl when there last was a leader. A race need not wait
-    /// for its answer, unless the store is doubted.
+    /// Returns whether a member disappeared while there was a leader and has been absent for at
+    /// least one `ttl`. A leader race need not wait for its response, unless the DCS is stale.
     boolean isGone(String name, Duration ttl, Monotonic now) {
         Monotonic since = awaySince.get(name);
         return doubt().since() == null && since != null && now.isAtOrAfter(since.plus(ttl));
     }
 
-    /// What the others have told of themselves.
+    /// Records the timelines that the other members reported.
     void heard(List<PeerReport> peers) {
         doubts.heard(peers);
     }
@@ -114,8 +116,8 @@ final class RecordKeeper {
         return doubts.doubt();
     }
 
-    /// The configuration of the cluster whose data are here, for a store that has lost it; null
-    /// when none is known.
+    /// Returns the last known configuration of the cluster to which the local data belongs, for use
+    /// when the DCS has lost it. Returns null if none is known.
     @Nullable ClusterConfig lostConfig(DataDirectory directory) {
         return record != null
                         && record.system() != null
@@ -125,14 +127,16 @@ final class RecordKeeper {
                 : null;
     }
 
-    /// What lay in the data directory when this agent began, for those who have no better source.
+    /// Returns the configuration that was in the data directory when this agent started. It is used
+    /// if there is no better source.
     @Nullable ClusterConfig configInData() {
         return configInData;
     }
 
-    /// What the store has said, less what is not to be believed.
+    /// Checks whether the DCS is stale, and returns its state without the keys that cannot be
+    /// trusted.
     ///
-    /// @param leads whether this member leads, within its deadline.
+    /// @param leads whether this member is the leader and its write deadline has not passed.
     ClusterView trusted(ClusterView fresh, boolean leads, LeaseTiming timing, Monotonic now) {
         if (doubts.look(fresh, record, leads, timing, now) && record != null) {
             record =
@@ -147,8 +151,9 @@ final class RecordKeeper {
                 && record != null
                 && record.system() != null
                 && record.revision() != ClusterRecord.GONE_BACK) {
-            // What was written to this store since would count for the next agent, if it could tell
-            // that it is the same one: it may have been restored once more by then.
+            // The next run of the agent must also treat the DCS as stale. It could trust the later
+            // writes only if it knew that the DCS is still the same, but the DCS may have been
+            // restored again by then.
             record = record.withRevision(ClusterRecord.GONE_BACK);
             ports.records().keep(record);
         }
@@ -158,7 +163,9 @@ final class RecordKeeper {
         return doubts.trusted(fresh);
     }
 
-    /// What grows all the time is recorded now and then: each record is a synchronous write.
+    /// Returns whether the values that grow constantly, the revision and the WAL position, are due
+    /// to be recorded. They are recorded only periodically, because each update is a synchronous
+    /// disk write.
     private boolean isGrowthDue(@Nullable ClusterRecord old, Monotonic now) {
         if (old != null
                 && growthKeptAt != null
@@ -169,8 +176,9 @@ final class RecordKeeper {
         return true;
     }
 
-    /// The position that a leader tells is kept now and then while it leads, and at once when it is
-    /// gone: from then on somebody may need it.
+    /// Returns what to record of the leader's published state. Its WAL position is recorded
+    /// periodically while it is the leader, and immediately when it is gone, because a leader race
+    /// may need the position from then on.
     private static ClusterRecord.Said said(
             ClusterView view, @Nullable ClusterRecord old, ClusterConfig config, boolean growth) {
         ClusterRecord.Said before = old == null ? ClusterRecord.Said.NOTHING : old.said();
@@ -192,15 +200,18 @@ final class RecordKeeper {
                 .taking(mayBeTaken(view));
     }
 
-    /// A Tamada claims the number of a timeline before it begins it. A Patroni that is promoted may
-    /// die before it tells.
+    /// Returns the highest timeline number that may be in use. A Tamada agent claims a number
+    /// before it promotes, but a Patroni agent may crash after its promotion and before it
+    /// publishes the new timeline.
     private static Timeline mayBeTaken(ClusterView view) {
         Timeline current = view.history().current();
         Member leader = view.leaderMember();
         return leader == null || leader.isTamada() ? current : new Timeline(current.id() + 1);
     }
 
-    /// @param view what the store has just said; null when it does not answer.
+    /// Updates the cluster record and the conditions for failsafe acknowledgements.
+    ///
+    /// @param view the state that was just read from the DCS; null if the DCS is unreachable.
     void observed(
             @Nullable ClusterView view,
             @Nullable ClusterView lastView,
@@ -230,8 +241,8 @@ final class RecordKeeper {
         return new FailsafeBoard.Terms(ttl, leader, Failsafe.known(lastView, record));
     }
 
-    /// Null when there is nothing to record: a cluster that does not exist (any more) leaves what
-    /// is recorded of it.
+    /// Returns the updated record, or null if the record is to stay unchanged. The record of a
+    /// cluster is kept while the DCS is stale or no longer shows that cluster.
     private @Nullable ClusterRecord next(
             ClusterView view,
             MemberProfile self,
@@ -275,7 +286,8 @@ final class RecordKeeper {
                                 });
             }
         } else if (old != null) {
-            // Agents that lose the store lose their keys as well; they are members all the same.
+            // Agents that cannot reach the DCS lose their member keys too, but they are still
+            // members.
             members.putAll(old.members());
             view.members().forEach(member -> awaySince.remove(member.name().value()));
         }
@@ -300,8 +312,8 @@ final class RecordKeeper {
                 said(view, old, config, growth));
     }
 
-    /// Before there is a cluster: whoever has been seen may have begun one, which a store that has
-    /// been emptied since would not show.
+    /// Returns the record that is kept before a cluster exists. Any member that was seen may have
+    /// bootstrapped a cluster, which the DCS would not show if it has been wiped since.
     private ClusterRecord seen(ClusterView view, MemberProfile self, LeaseTiming timing) {
         SortedMap<String, String> members = new TreeMap<>();
         if (record != null) {
@@ -323,7 +335,9 @@ final class RecordKeeper {
                 ClusterRecord.Said.NOTHING);
     }
 
-    /// While a consent is in force, what the next life must know of it is not taken back.
+    /// Returns the failsafe part of the record. While an acknowledgement is active, the recorded
+    /// mode stays on and the recorded `ttl` is not shortened, because the next run of the agent
+    /// must honor the acknowledgement.
     private ClusterRecord.Failsafe failsafe(
             @Nullable ClusterRecord old, ClusterConfig config, LeaseTiming timing, Monotonic now) {
         boolean promised = ports.board().promise(now) != null;

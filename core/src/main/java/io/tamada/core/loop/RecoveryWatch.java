@@ -10,22 +10,24 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Detects that `tamada recover-etcd` was run on this node's learner. An only voter is a majority
-/// by itself, so without this check it would run a second etcd when it comes back.
+/// Detects that `tamada recover-etcd` was run on this node's learner. A sole voting member is a
+/// majority by itself, so without this check it would run a second etcd cluster when it comes back.
 final class RecoveryWatch {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
-    /// How long the only voter delays its start for a learner that does not answer. It cannot wait
-    /// indefinitely, because the learner may be down, or may itself be waiting for the voter.
+    /// The sole voting member delays its start by this long for a learner that does not respond. It
+    /// cannot wait indefinitely, because the learner may be down, or may itself be waiting for the
+    /// voting member.
     private static final Duration START_DELAY = Duration.ofSeconds(20);
 
     private final EtcdCluster cluster;
 
-    /// The learner that has last reported a vote and another leader; zero for none.
+    /// The ID of the learner that reported in the last poll that it is a voting member under
+    /// another etcd leader; zero if there is none.
     private long independent;
 
-    /// Whether no learner could have been recovered, or the learner has said that it was not.
+    /// Whether no learner could have been recovered, or the learner has confirmed that it was not.
     private boolean confirmed;
 
     private @Nullable Monotonic stoppedSince;
@@ -34,8 +36,9 @@ final class RecoveryWatch {
         this.cluster = cluster;
     }
 
-    /// Must be called before the members are read. A voter never becomes a learner, so a list that
-    /// is read later and still shows the member as a learner comes from a diverged etcd.
+    /// Polls the status of the learners. This must be called before the member list is read. A
+    /// voting member never becomes a learner, so a list that is read later and still shows the
+    /// member as a learner comes from a diverged etcd cluster.
     void poll(@Nullable KnownCluster known) {
         independent = 0;
         confirmed = true;
@@ -67,7 +70,7 @@ final class RecoveryWatch {
                 .allMatch(member -> member.learner() != (member.id() == known.memberId()));
     }
 
-    /// Whether the local member has to wait before it is started.
+    /// Returns whether the local etcd member has to wait before it is started.
     boolean delaysStart(boolean running, Monotonic now) {
         if (running || confirmed) {
             stoppedSince = null;

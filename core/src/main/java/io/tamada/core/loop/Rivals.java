@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Those who are asked in a race: whoever was there when there last was a leader, and whoever is
-/// there now.
+/// Tracks the members that are queried in a leader race: those that were present when there last
+/// was a leader, and those that are present now.
 final class Rivals {
 
     private final RecordKeeper records;
@@ -28,7 +28,7 @@ final class Rivals {
         return members;
     }
 
-    /// How often another member was seen to lead than before.
+    /// Returns how many leader changes this agent has observed.
     long leaderChanges() {
         return leaderChanges;
     }

@@ -12,6 +12,8 @@ public final class ShutdownRecipients {
 
     private ShutdownRecipients() {}
 
+    /// Returns the standbys to wait for after the given cycle.
+    ///
     /// @param previous the result for the previous cycle. It stays valid while a stop is running,
     ///     because only the decision that began the stop shows its purpose.
     public static WalRecipients after(WalRecipients previous, Snapshot cycle, MemberName self) {

@@ -13,18 +13,19 @@ import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.time.Monotonic;
 import org.jspecify.annotations.Nullable;
 
-/// What the loop knew after its last tick; REST and metrics read it and ask nobody.
+/// The state that the HA loop knew at the end of its last cycle. The REST API and the metrics read
+/// this state instead of querying the DCS or the server.
 ///
-/// @param at when the tick ended.
-/// @param view the last good reading of the store, or null when there was none yet.
-/// @param viewAt when that reading was asked for; null when there was none yet.
-/// @param self our member record as published, or null before the first.
-/// @param whyNot why this member may not become leader; null when nothing speaks against it.
-/// @param failsafeActive whether a leader without a store is in force: this one, or one that
-///     this member has consented to.
-/// @param ticks how many ticks there were.
-/// @param leaderChanges how often this agent has seen the leader change.
-/// @param rejoinState where this member stands on its way back.
+/// @param at when the cycle ended.
+/// @param view the last state that was read from the DCS; null if no read has succeeded yet.
+/// @param viewAt when that read was started; null if no read has succeeded yet.
+/// @param self this member's record as it was last published; null before the first publication.
+/// @param whyNot why this member is not eligible to become the leader; null if no reason is known.
+/// @param failsafeActive whether a leader is running in failsafe mode, either this member or one
+///     that this member has acknowledged.
+/// @param ticks the number of cycles so far.
+/// @param leaderChanges the number of leader changes that this agent has observed.
+/// @param rejoinState this member's progress in rejoining the cluster.
 public record Snapshot(
         Monotonic at,
         @Nullable ClusterView view,
@@ -43,8 +44,9 @@ public record Snapshot(
         long leaderChanges,
         RejoinState rejoinState) {
 
-    /// Whether the next turn may hold a race, or waits for the server: an answer of a second ago
-    /// would cost it another turn.
+    /// Returns whether the next cycle needs a fresh server status, because it may run a leader race
+    /// or is waiting to unblock client connections. A status that is a second old would cost an
+    /// additional cycle.
     public boolean wantsFreshStatus() {
         return (lease instanceof LeaderLease.Vacant && !postgres.isDown())
                 || decision.rule() == RuleId.GATE_SHUT;

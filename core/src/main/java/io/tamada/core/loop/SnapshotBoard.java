@@ -4,15 +4,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Where the loop hangs its latest snapshot; null until the first tick has ended. Safe for many
-/// readers.
+/// Holds the latest snapshot of the HA loop, which is null until the first cycle has ended. Any
+/// number of threads may read it.
 public final class SnapshotBoard {
 
     private final AtomicReference<@Nullable Snapshot> latest = new AtomicReference<>();
 
     private final Consumer<Snapshot> reader;
 
-    /// @param reader is handed each one, by the loop's thread.
+    /// Creates a holder that also notifies a listener.
+    ///
+    /// @param reader receives each snapshot on the HA loop's thread.
     public SnapshotBoard(Consumer<Snapshot> reader) {
         this.reader = reader;
     }

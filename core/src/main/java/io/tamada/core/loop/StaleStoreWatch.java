@@ -19,20 +19,24 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Watches whether the store has gone back, and says which of its keys still count then.
+/// Detects that the DCS is stale because it was wiped or restored from a snapshot, and determines
+/// which of its keys can still be trusted.
 final class StaleStoreWatch {
 
-    /// How late etcd may notice that a lease has run out, generously.
+    /// A generous bound on how late etcd may notice that a lease has expired.
     private static final Duration EXPIRY = Duration.ofSeconds(2);
 
     private long newestRevision;
     private Keys newestKeys = Keys.NONE;
     private LocalKnowledge.Doubt doubt = LocalKnowledge.Doubt.NONE;
 
-    /// At the last look while there is doubt.
+    /// The revision of the DCS at the last check while it was stale.
     private long doubtedRevision;
 
-    /// @param newestRevision one that the store is known to have reached in an earlier life.
+    /// Creates a detector that continues from the cluster record.
+    ///
+    /// @param newestRevision a revision that the DCS is known to have reached during a previous run
+    ///     of the agent.
     StaleStoreWatch(long newestRevision) {
         this.newestRevision = newestRevision;
     }
@@ -45,11 +49,12 @@ final class StaleStoreWatch {
         return newestRevision;
     }
 
-    /// One more look at what the store says.
+    /// Checks the state that was just read from the DCS.
     ///
-    /// @param leads whether this member leads, within its deadline.
-    /// @return whether the doubt has just been settled against the record: a leader has run on this
-    ///     store for a ttl, so that the members, or an operator, have made it the truth.
+    /// @param leads whether this member is the leader and its write deadline has not passed.
+    /// @return whether the DCS has just been accepted in place of the cluster record. That happens
+    ///     when a leader has run on this DCS for at least one `ttl`, because the members or an
+    ///     operator have then made its state authoritative.
     boolean look(
             ClusterView view,
             @Nullable ClusterRecord record,
@@ -59,13 +64,14 @@ final class StaleStoreWatch {
         boolean isDone = view.initialization() instanceof Initialization.Done;
         boolean isNew = record == null || record.system() == null;
         if (isDone && !isOfRecord(view, record)) {
-            // The first cluster that it sees, or another one: whatever was before it, this is the
-            // one.
+            // This is the first cluster that this member sees, or a different cluster, so the
+            // earlier revisions no longer apply.
             forget();
         }
         StaleStoreCheck kind = StaleStoreCheck.of(view, record, hasGoneBack(view));
         if (kind == StaleStoreCheck.NONE && doubt.since() != null) {
-            // Revisions catch up, and keys are written again: that alone proves nothing.
+            // Revisions catch up and keys are rewritten over time, which does not prove that the
+            // DCS is current again.
             boolean begins = view.initialization() instanceof Initialization.InProgress;
             if (isNew || begins) {
                 kind = doubt.kind();
@@ -83,7 +89,7 @@ final class StaleStoreWatch {
         }
         Monotonic since = doubt.since();
         long stale = isWrittenSince(kind, view, record) ? 0 : view.revision();
-        // Also a store that is doubted already goes back only when it is restored once more.
+        // The revision of a DCS that is already stale decreases only if the DCS is restored again.
         boolean again = since != null && view.revision() < doubtedRevision;
         doubtedRevision = view.revision();
         if (since == null || again) {
@@ -111,9 +117,9 @@ final class StaleStoreWatch {
         return settled;
     }
 
-    /// Whether what the store holds at the first look has been written since it lost the record of
-    /// the cluster. One that was restored from a moment when that record had been deleted names a
-    /// leader of former times; who has led last repairs an emptied one.
+    /// Returns whether the keys that the DCS holds at the first check were written after it lost
+    /// the cluster's state. A DCS that was restored from a moment when that state had been deleted
+    /// names an outdated leader, whereas a wiped DCS is repaired by the last leader.
     private boolean isWrittenSince(
             StaleStoreCheck kind, ClusterView view, @Nullable ClusterRecord record) {
         if (kind != StaleStoreCheck.WIPED) {
@@ -125,7 +131,8 @@ final class StaleStoreWatch {
                         && (view.leader() == null
                                 ? view.sync() != null && view.sync().isLeader(last)
                                 : view.leader().name().equals(last));
-        // What stands alone in it an operator has typed.
+        // If the DCS holds none of the leader's keys, anything else in it was written by an
+        // operator.
         boolean isBare =
                 view.leader() == null
                         && view.sync() == null
@@ -134,8 +141,8 @@ final class StaleStoreWatch {
         return repaired || isBare || !hasGoneBack(view);
     }
 
-    /// Who leads on a doubted store begins a timeline there, of which nothing is left once the
-    /// store is lost again.
+    /// Returns the latest timeline that was seen so far. A leader on a stale DCS begins a new
+    /// timeline there, and no trace of it would remain if the DCS lost its state again.
     private static @Nullable Timeline newest(@Nullable Timeline heard, ClusterView view) {
         Timeline shown = view.history().current();
         Timeline claimed = view.claimedTimeline();
@@ -145,9 +152,10 @@ final class StaleStoreWatch {
         return heard == null || shown.isAfter(heard) ? shown : heard;
     }
 
-    /// A key that was restored with its lease lasts for a ttl by itself, for another one when etcd
-    /// changes its leader, and a moment longer until etcd has looked: only one that lasts beyond
-    /// has a holder.
+    /// Returns how long a leader must have run before the DCS is trusted again. A key that was
+    /// restored with its lease survives for one `ttl` without any renewal, for another `ttl` if
+    /// etcd elects a new leader, and briefly after that until etcd notices the expiry. Only a key
+    /// that lasts longer has a live holder.
     private Duration patience(ClusterView view, ClusterRecord record, LeaseTiming timing) {
         Duration ttl = record.longerTtl(timing.ttl());
         return doubt.isLeaderStale(view) ? ttl.multipliedBy(2).plus(EXPIRY) : ttl;
@@ -165,7 +173,8 @@ final class StaleStoreWatch {
                 && system.equals(record.system());
     }
 
-    /// Modification revisions of keys that are written again and again; zero for an absent one.
+    /// The modification revisions of the keys that are rewritten regularly. The revision of an
+    /// absent key is zero.
     private record Keys(long leader, long sync, long history) {
 
         static final Keys NONE = new Keys(0, 0, 0);
@@ -200,19 +209,22 @@ final class StaleStoreWatch {
         newestKeys = newestKeys.newest(Keys.of(view));
     }
 
-    /// The store's revision alone catches up, sooner or later.
+    /// Returns whether a revision has regressed. Individual keys are checked too, because the
+    /// revision of the DCS as a whole catches up sooner or later.
     private boolean hasGoneBack(ClusterView view) {
         return view.revision() < newestRevision || Keys.of(view).isBehind(newestKeys);
     }
 
-    /// An old key with an old member record beside it looks like a leader, too.
+    /// Returns whether the cluster has a real, running leader. A restored leader key together with
+    /// a restored member record also looks like a leader, so the timeline is checked as well.
     private boolean isLed(ClusterView view, ClusterRecord record) {
         Member leader = view.leaderMember();
         if (leader == null || !leader.role().isLeading() || leader.state() != MemberState.RUNNING) {
             return false;
         }
         if (leader.timeline() != null && view.history().current().isBefore(leader.timeline())) {
-            // It has not said yet which timelines there were; the next one must not be one of them.
+            // The leader has not published its timeline history yet, and the next promotion must
+            // not reuse one of those timelines.
             return false;
         }
         boolean isOnRecordedLine =
@@ -220,7 +232,7 @@ final class StaleStoreWatch {
         return isOnRecordedLine || !doubt.isLeaderStale(view);
     }
 
-    /// What the others have told of themselves.
+    /// Records the latest timeline that the other members reported while the DCS is stale.
     void heard(List<PeerReport> peers) {
         if (doubt.since() == null) {
             return;
@@ -242,8 +254,8 @@ final class StaleStoreWatch {
                         newest);
     }
 
-    /// The view without what an old store says of promises and of requests. What was written since
-    /// the doubt began, by a leader or an operator, counts.
+    /// Returns the view without a stale `sync` key or a stale failover request. Keys that a leader
+    /// or an operator wrote after the DCS was found to be stale are kept.
     ClusterView trusted(ClusterView view) {
         ClusterView trusted = view;
         if (doubt.isStale(view.syncRevision())) {

@@ -7,10 +7,11 @@ import io.tamada.core.port.FailsafePeers;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The doors that are needed when the store fails.
+/// The interfaces that the HA loop needs when the DCS is unreachable or has lost its state.
 ///
-/// @param board where REST hangs up this member's consent to others.
-/// @param reader reads a dynamic configuration; null for what is none.
+/// @param board holds this member's failsafe acknowledgement of another leader, which the REST API
+///     records.
+/// @param reader parses a dynamic configuration; it returns null if the text is not valid.
 public record StoreLossPorts(
         FailsafePeers peers,
         FailsafeBoard board,

@@ -15,15 +15,18 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import org.jspecify.annotations.Nullable;
 
-/// What an operator is told speaks against this member as the next leader, also while another
-/// leads. It decides nothing: in a race {@link LeaderRace} does, and asks the others first.
+/// Explains to operators why this member is not eligible to be the next leader, even while another
+/// member is the leader. The result is informational only. In a leader race, [LeaderRace] decides
+/// after the other members have been queried.
 final class WhyNotLead {
 
     private WhyNotLead() {}
 
-    /// @param view the last one that was read.
-    /// @param rejoin where the member stands on its way back; null when it is not on one.
-    /// @return null for the leader, and when nothing is known to speak against the member.
+    /// Returns the reason why this member is not eligible.
+    ///
+    /// @param view the last state that was read from the DCS.
+    /// @param rejoin the member's rejoin stage; null if it is not rejoining.
+    /// @return null for the leader, and if no reason is known.
     static @Nullable String of(
             Observation seen, Decision decision, ClusterView view, @Nullable RejoinNote rejoin) {
         if (seen.lease() instanceof LeaderLease.Held) {
@@ -71,8 +74,9 @@ final class WhyNotLead {
         return whyNot == null ? seen.postgres().storage().whyNoPrimary() : whyNot;
     }
 
-    /// Only a standby that answers takes a vacant key. One that does not stream but answers may,
-    /// so those rungs are no reason.
+    /// Returns why the state of the server makes this member ineligible, or null if it does not.
+    /// Only a responding standby acquires a free leader lock. It may do so even if it does not
+    /// stream, so the stream and restore stages are not reasons.
     private static @Nullable String whyNoServer(
             LocalPostgres postgres, @Nullable RejoinNote rejoin) {
         if (rejoin != null) {

@@ -1,4 +1,4 @@
-/// One member of the cluster: an agent and its PostgreSQL instance.
+/// Describes one member of the cluster, which consists of an agent and its PostgreSQL instance.
 @NullMarked
 package io.tamada.core.member;
 

@@ -1,7 +1,8 @@
-/// Which nodes belong together: who is found through locations, who votes in etcd, who has left.
+/// The rules for the membership of a managed etcd cluster: which nodes are discovered, which are
+/// voting members, and which have left.
 ///
-/// The rules are those of discovery (D1 to D8, docs/adr/0015): what a list of locations says may
-/// lead to a node, and is never alone a reason to remove one.
+/// They implement the discovery rules D1 to D8 in ADR 0015 (`docs/adr`). A seed list can lead to
+/// the discovery of a node, but it is never sufficient on its own to remove one.
 @NullMarked
 package io.tamada.core.membership;
 

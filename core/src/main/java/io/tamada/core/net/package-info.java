@@ -1,4 +1,4 @@
-/// Addresses of servers.
+/// Represents the network addresses of servers.
 @NullMarked
 package io.tamada.core.net;
 

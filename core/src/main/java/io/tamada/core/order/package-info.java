@@ -1,4 +1,4 @@
-/// What an operator asks of one member's server.
+/// The requests that an operator makes for one member's server: a restart or a reinitialization.
 @NullMarked
 package io.tamada.core.order;
 

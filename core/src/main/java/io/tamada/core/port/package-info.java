@@ -1,4 +1,6 @@
-/// The doors to the world. Adapters stand behind them in production, simulations in tests.
+/// The interfaces through which the core reaches external systems, such as the DCS, PostgreSQL, the
+/// other members and the clock. Adapters implement them in production, and simulations implement
+/// them in tests.
 @NullMarked
 package io.tamada.core.port;
 

@@ -1,5 +1,5 @@
-/// The way back of a member whose server is down or gets nothing: what was tried, whether it gets
-/// on, and whether its data may be replaced.
+/// Tracks the rejoin of a member whose server is down or receives no WAL: what has been tried,
+/// whether it makes progress, and whether its data may be replaced.
 @NullMarked
 package io.tamada.core.rejoin;
 

@@ -1,4 +1,5 @@
-/// Whether an instance has left the leader's line of history.
+/// Determines whether an instance has diverged from the leader's timeline history and therefore
+/// needs a rewind.
 @NullMarked
 package io.tamada.core.rewind;
 

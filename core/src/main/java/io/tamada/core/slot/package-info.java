@@ -1,4 +1,5 @@
-/// Physical replication slots that members need on the leader.
+/// Plans replication slots: the physical slots that members need, the permanent slots, and the
+/// copies of logical slots on standbys.
 @NullMarked
 package io.tamada.core.slot;
 

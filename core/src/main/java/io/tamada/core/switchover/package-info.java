@@ -1,4 +1,4 @@
-/// Whether a requested change of leader can be done, and by whom.
+/// Checks whether a requested switchover or failover is possible, and which members can take over.
 @NullMarked
 package io.tamada.core.switchover;
 

@@ -1,4 +1,4 @@
-/// Comparison of names that people type.
+/// Compares names that users type, in order to suggest the intended name after a spelling mistake.
 @NullMarked
 package io.tamada.core.text;
 

@@ -1,5 +1,6 @@
-/// Instants of one monotonic clock, and lengths of time as people write them. Wall clocks never
-/// take part in a decision.
+/// Instants of a monotonic clock, and durations in the form in which users write them. Leases and
+/// timeouts never depend on a wall clock. A wall-clock time that an operator schedules reaches a
+/// decision only as the duration that remains.
 @NullMarked
 package io.tamada.core.time;
 

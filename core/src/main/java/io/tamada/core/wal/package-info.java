@@ -1,4 +1,4 @@
-/// Positions in PostgreSQL's write-ahead log, and the history of its timelines.
+/// Represents positions in PostgreSQL's write-ahead log (WAL) and the history of its timelines.
 @NullMarked
 package io.tamada.core.wal;
 

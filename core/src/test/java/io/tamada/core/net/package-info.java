@@ -1,4 +1,4 @@
-/// Tests of the package of the same name.
+/// Tests the classes of `io.tamada.core.net`.
 @NullMarked
 package io.tamada.core.net;
 
