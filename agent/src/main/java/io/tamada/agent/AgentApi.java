@@ -2,10 +2,12 @@ package io.tamada.agent;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.agent.feature.FeatureHost;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.Secrets;
+import io.tamada.features.api.AgentEvent;
 import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebQuestions;
@@ -36,6 +38,7 @@ final class AgentApi {
             LinuxPostgresControl postgres,
             AgentJournal journal,
             AgentMonitoring monitoring,
+            FeatureHost features,
             PoolerApi poolers,
             ControlStore control,
             Runnable reload,
@@ -79,7 +82,10 @@ final class AgentApi {
                                                 SettingsMapping.peers(shared.settings.get())),
                                         () -> inspect(postgres)),
                                 poolers,
-                                monitoring.events()::commanded)));
+                                author -> {
+                                    features.publish(new AgentEvent.CommandReceived(author));
+                                    monitoring.events().commanded(author);
+                                })));
     }
 
     private static AgentFacts facts(

@@ -1,5 +1,7 @@
 package io.tamada.agent;
 
+import io.tamada.agent.feature.AgentServices;
+import io.tamada.agent.feature.FeatureHost;
 import io.tamada.agent.guard.Guard;
 import io.tamada.agent.release.ReleaseOrder;
 import io.tamada.agent.release.ReleaseWatch;
@@ -30,6 +32,9 @@ import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.UnusableCertificateException;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.grpc.EtcdWatch;
+import io.tamada.features.api.AgentEvent;
+import io.tamada.features.api.Feature.CloseReason;
+import io.tamada.features.api.LocalInstance;
 import io.tamada.features.observability.events.EventKeeper;
 import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.features.pooler.NodePoolers;
@@ -46,6 +51,7 @@ import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
+import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.peer.HttpPeerProbe;
@@ -85,6 +91,7 @@ public final class Wiring {
     private final Reload reload;
     private final LinuxPostgresControl postgres;
     private final ClusterRecordFile record;
+    private final FeatureHost features;
     private final AgentJournal journal;
     private final AgentMonitoring monitoring;
     private final LateControlStore control = new LateControlStore();
@@ -142,6 +149,17 @@ public final class Wiring {
                         shared::isRestarting,
                         shared::mayWrite);
         WebQuestions members = new WebQuestions(SettingsMapping.peers(settings));
+        PooledServer server = postgres.pooled();
+        this.features =
+                FeatureHost.load(
+                        new AgentServices(
+                                shared.settings,
+                                shared::rest,
+                                shared.snapshots,
+                                shared.clock,
+                                new LocalInstance(
+                                        server.settings(), server.sessions(), postgres.processes()),
+                                members));
         this.journal = new AgentJournal(beside, shared.clock, members);
         this.poolers = new NodePoolers(shared.settings, postgres.pooled(), shared.clock);
         PoolerPeers poolerPeers = new PoolerPeers(members, shared::rest);
@@ -167,6 +185,7 @@ public final class Wiring {
                         postgres,
                         journal,
                         monitoring,
+                        features,
                         new PoolerRequests(poolers, pause, poolerPeers, shared.snapshots),
                         control,
                         this::readAgain,
@@ -204,6 +223,7 @@ public final class Wiring {
             rest.stop();
             return REFUSED;
         }
+        features.start();
         try {
             return runWithServer();
         } catch (InterruptedException e) {
@@ -213,6 +233,7 @@ public final class Wiring {
             throw UncaughtFailure.now(failure);
         } finally {
             rest.stop();
+            features.close(CloseReason.SERVER_UNCHANGED);
             shared.restarts.close();
             record.close();
             journal.close();
@@ -276,6 +297,7 @@ public final class Wiring {
             var operators =
                     new PatroniControlStore(beside.kv(), settings.namespace(), settings.scope());
             control.connect(operators);
+            features.connected(beside);
             monitoring.connect(beside);
             try (AgentJournal.InStore _ = journal.connect(settings.name(), operators);
                     EventKeeper events = monitoring.events()) {
@@ -301,7 +323,7 @@ public final class Wiring {
                         profile,
                         peers,
                         () -> !(postgres.observe().directory() instanceof DataDirectory.Empty));
-        Fences fences = new Fences(settings, postgres, shared, journal::guardStruck);
+        Fences fences = new Fences(settings, postgres, shared, this::guardStruck);
         HaLoop turns =
                 new LoopParts(settings, shared, postgres, record, journal, peers, pause)
                         .loop(store(etcd, name), fences.ladder(), profile.identity());
@@ -322,7 +344,10 @@ public final class Wiring {
             // They stay where the server does: for a successor, and in pause.
             if (exit.code() != Succession.EXIT_CODE && !shared.isPaused()) {
                 poolers.stop();
+                features.close(CloseReason.SERVER_STOPPED);
                 postgres.archiveBeforeExit();
+            } else {
+                features.close(CloseReason.SERVER_UNCHANGED);
             }
             return exit.code();
         } catch (RuntimeException | Error failure) {
@@ -348,6 +373,7 @@ public final class Wiring {
                 Monotonic sent = shared.clock.now();
                 ReadOutcome read = super.read(timeout);
                 if (read instanceof ReadOutcome.View) {
+                    features.publish(new AgentEvent.StoreRead(sent.until(shared.clock.now())));
                     journal.incidents().readIn(sent.until(shared.clock.now()));
                 }
                 return name.checked(departure.checked(read));
@@ -362,6 +388,7 @@ public final class Wiring {
                 etcd.watch(
                         keys.prefix(),
                         (key, before, after) -> {
+                            features.keyChanged(key);
                             if (key.equals(keys.eventsChanged)) {
                                 monitoring.events().changed();
                             }
@@ -375,6 +402,7 @@ public final class Wiring {
                         () -> {
                             shared.waker.wake();
                             // A watch that begins anew may have missed some.
+                            features.keyChanged(null);
                             monitoring.events().changed();
                         });
     }
@@ -402,6 +430,7 @@ public final class Wiring {
     private void observed(Snapshot snapshot) {
         shared.wakeDeadman();
         tellServer(snapshot);
+        features.publish(snapshot);
         poolers.observed(snapshot);
         pause.observed(snapshot);
         journal.observed(snapshot);
@@ -411,6 +440,11 @@ public final class Wiring {
         if (watch != null) {
             watch.askAfter(snapshot.timing().loopWait().minusSeconds(1));
         }
+    }
+
+    private void guardStruck(Guard.Strike strike) {
+        features.publish(new AgentEvent.GuardFenced(strike.at(), strike.lateness()));
+        journal.guardStruck(strike);
     }
 
     private void tellServer(Snapshot snapshot) {

@@ -32,6 +32,7 @@ import io.tamada.cli.view.MembershipCommand;
 import io.tamada.cli.view.ShowConfigCommand;
 import io.tamada.cli.view.TopologyCommand;
 import io.tamada.command.RootCommand;
+import io.tamada.features.api.InstalledFeatures;
 import io.tamada.features.observability.command.EventsCommand;
 import io.tamada.features.observability.command.WatchCommand;
 import io.tamada.features.observability.command.WhyCommand;
@@ -48,8 +49,8 @@ import picocli.CommandLine.ParseResult;
 /// All commands by name.
 public final class CommandLines {
 
-    /// The one list of commands, in the order of `help`. A command is a `Callable<Integer>` with
-    /// picocli's `@Command`; what it returns is the exit code.
+    /// The commands that do not belong to a feature, in the order of `help`. A command is a
+    /// `Callable<Integer>` with picocli's `@Command`; what it returns is the exit code.
     private static List<Class<?>> commands() {
         return List.of(
                 DemoCommand.class,
@@ -90,10 +91,7 @@ public final class CommandLines {
                 PoolingCommand.class,
                 DrillCommand.class,
                 ReloadCommand.class,
-                ReinitCommand.class,
-                GenerateCompletionCommand.class,
-                VersionCommand.class,
-                HelpCommand.class);
+                ReinitCommand.class);
     }
 
     private static final Set<String> MAY_BE_EMPTY = Set.of("--delimiter", "--reason");
@@ -112,6 +110,10 @@ public final class CommandLines {
     public static CommandLine all() {
         CommandLine line = new CommandLine(new RootCommand());
         commands().forEach(line::addSubcommand);
+        InstalledFeatures.providers()
+                .forEach(feature -> feature.commands().forEach(line::addSubcommand));
+        List.of(GenerateCompletionCommand.class, VersionCommand.class, HelpCommand.class)
+                .forEach(line::addSubcommand);
         line.getSubcommands().values().forEach(CommandLines::explain);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // A password, a reason or a path may start with @; it does not name a file of arguments.

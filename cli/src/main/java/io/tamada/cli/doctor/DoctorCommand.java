@@ -19,6 +19,9 @@ import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.DoctorContext;
+import io.tamada.features.api.FeatureReport;
+import io.tamada.features.api.InstalledFeatures;
 import io.tamada.features.pooler.MemberPooler;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeAnswer;
@@ -91,6 +94,10 @@ public final class DoctorCommand extends StoreCommand {
                         agent == null ? null : agent.postgresql().dataDirectory(),
                         diagnosis);
             }
+            FeatureChecks.cluster(
+                    InstalledFeatures.providers(),
+                    new DoctorContext(view, new MemberApi(settings), agent),
+                    diagnosis);
             view.members().forEach(member -> served(node, member));
             Member leader = view.leaderMember();
             HostPort server =
@@ -176,6 +183,22 @@ public final class DoctorCommand extends StoreCommand {
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
         said.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), said);
+        features(api, view.members(), said, diagnosis);
+    }
+
+    /// A member that has not answered before is not asked again.
+    private static void features(
+            MemberApi api,
+            List<Member> members,
+            Map<String, MemberChecks.Said> said,
+            Diagnosis diagnosis) {
+        for (Member member : members) {
+            MemberChecks.Said answer = said.get(member.name().value());
+            if (answer != null && answer.why() != null) {
+                FeatureChecks.member(
+                        member.name().value(), api.get(member, FeatureReport.PATH), diagnosis);
+            }
+        }
     }
 
     /// Without etcd the members that this node knows can be asked all the same.
@@ -199,6 +222,7 @@ public final class DoctorCommand extends StoreCommand {
         MemberChecks checks = new MemberChecks(scope, diagnosis);
         said.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), said);
+        features(api, members, said, diagnosis);
     }
 
     private static MemberChecks.Said ask(MemberApi api, Member member) {

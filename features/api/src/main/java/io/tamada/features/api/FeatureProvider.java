@@ -2,9 +2,7 @@ package io.tamada.features.api;
 
 import io.tamada.command.StoreOptions;
 import io.tamada.platform.settings.SettingDefinition;
-import java.util.Comparator;
 import java.util.List;
-import java.util.ServiceLoader;
 
 /// Declares a feature. An implementation is a public class with a public constructor without
 /// parameters, and is listed in `META-INF/services/io.tamada.features.api.FeatureProvider`.
@@ -12,14 +10,6 @@ import java.util.ServiceLoader;
 /// Every `tamada` process instantiates all providers, so a provider has no state and does no work
 /// in its constructor.
 public interface FeatureProvider {
-
-    /// Returns the providers on the class path, ordered by name.
-    static List<FeatureProvider> installed() {
-        return ServiceLoader.load(FeatureProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .sorted(Comparator.comparing(FeatureProvider::name))
-                .toList();
-    }
 
     /// The name in the log, in `tamada doctor` and in `GET /v1/features`, such as `pooler`.
     String name();

@@ -1,5 +1,6 @@
 package io.tamada.features.api;
 
+import io.tamada.rest.api.ProblemException;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the features of this agent. A REST controller declares this type as a parameter of its
@@ -12,11 +13,12 @@ public interface RunningFeatures {
 
     /// Returns the feature that is an instance of this type.
     ///
-    /// @throws FeatureUnavailableException unless the feature has been started.
+    /// @throws ProblemException with status 503, unless the feature is running.
     default <T> T get(Class<T> type) {
         T feature = find(type);
         if (feature == null) {
-            throw new FeatureUnavailableException();
+            throw ProblemException.unavailable(
+                    "The feature is not running on this member. Run tamada doctor to see the reason.");
         }
         return feature;
     }

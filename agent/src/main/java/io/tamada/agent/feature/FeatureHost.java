@@ -1,0 +1,187 @@
+package io.tamada.agent.feature;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.agent.feature.FeatureMailbox.CloseDelivery;
+import io.tamada.agent.feature.FeatureMailbox.Delivery;
+import io.tamada.agent.feature.FeatureMailbox.EventDelivery;
+import io.tamada.agent.feature.FeatureMailbox.SnapshotDelivery;
+import io.tamada.agent.feature.FeatureMailbox.StartDelivery;
+import io.tamada.agent.feature.FeatureSupervisor.PendingCall;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.api.AgentEvent;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.Feature.CloseReason;
+import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.FeatureReport;
+import io.tamada.features.api.FeatureReport.FeatureCheck;
+import io.tamada.features.api.FeatureReport.FeatureState;
+import io.tamada.features.api.RunningFeatures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Runs all features of the agent. No method of this class executes code of a feature on the
+/// calling thread. Only [#reports], [#metrics] and [#close] wait for the features, and only for a
+/// limited time.
+public final class FeatureHost implements RunningFeatures {
+
+    private final List<HostedFeature> features;
+    private final FeatureTimeouts timeouts;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /// Finds the providers on the class path, and constructs their features in the background.
+    public static FeatureHost load(AgentServices agent) {
+        Map<String, Supplier<FeatureProvider>> providers = new TreeMap<>();
+        ServiceLoader.load(FeatureProvider.class).stream()
+                .forEach(provider -> providers.put(provider.type().getName(), provider));
+        return launch(providers, agent, FeatureTimeouts.DEFAULTS);
+    }
+
+    /// @param providers by the name of their class.
+    static FeatureHost launch(
+            Map<String, Supplier<FeatureProvider>> providers,
+            AgentServices agent,
+            FeatureTimeouts timeouts) {
+        FeatureHost host = new FeatureHost(providers, agent, timeouts);
+        host.features.forEach(HostedFeature::launch);
+        return host;
+    }
+
+    private FeatureHost(
+            Map<String, Supplier<FeatureProvider>> providers,
+            AgentServices agent,
+            FeatureTimeouts timeouts) {
+        List<HostedFeature> hosted = new ArrayList<>();
+        providers.forEach(
+                (label, provider) ->
+                        hosted.add(new HostedFeature(label, provider, agent, this, timeouts)));
+        this.features = List.copyOf(hosted);
+        this.timeouts = timeouts;
+    }
+
+    /// Starts the features. The agent must have locked its state directory.
+    public void start() {
+        post(new StartDelivery());
+    }
+
+    /// @param etcd a connection that the HA loop does not use.
+    public void connected(EtcdConnection etcd) {
+        features.forEach(feature -> feature.context().connected(etcd));
+    }
+
+    /// Called by the HA loop after each cycle.
+    public void publish(Snapshot snapshot) {
+        post(new SnapshotDelivery(snapshot));
+        features.forEach(feature -> feature.supervisor().detectHangs());
+    }
+
+    public void publish(AgentEvent event) {
+        post(new EventDelivery(event));
+    }
+
+    /// @param key null if the watch has started again, and may have missed changes.
+    public void keyChanged(@Nullable Bytes key) {
+        features.forEach(feature -> feature.context().keyChanged(key));
+    }
+
+    private void post(Delivery delivery) {
+        features.forEach(feature -> feature.post(delivery));
+    }
+
+    @Override
+    public <T> @Nullable T find(Class<T> type) {
+        for (HostedFeature hosted : features) {
+            Feature feature = hosted.running();
+            if (type.isInstance(feature)) {
+                return type.cast(feature);
+            }
+        }
+        return null;
+    }
+
+    /// Asks all features concurrently for their checks and their status.
+    public List<FeatureReport> reports() {
+        List<Supplier<FeatureReport>> pending = features.stream().map(FeatureHost::ask).toList();
+        return pending.stream()
+                .map(Supplier::get)
+                .sorted(Comparator.comparing(FeatureReport::name))
+                .toList();
+    }
+
+    private static Supplier<FeatureReport> ask(HostedFeature hosted) {
+        Feature feature = hosted.running();
+        if (feature == null) {
+            return () -> report(hosted, null, null);
+        }
+        PendingCall<List<Diagnosis.Finding>> checks = hosted.queries().checks(feature);
+        PendingCall<JsonNode> status = hosted.queries().status(feature);
+        return () -> report(hosted, checks.await(), status.await());
+    }
+
+    private static FeatureReport report(
+            HostedFeature hosted,
+            @Nullable List<Diagnosis.Finding> checks,
+            @Nullable JsonNode status) {
+        Diagnosis all = new Diagnosis();
+        hosted.supervisor().report(all);
+        if (checks != null) {
+            checks.forEach(all::add);
+        }
+        FeatureState state = hosted.state();
+        return new FeatureReport(
+                hosted.supervisor().name(),
+                state,
+                state == FeatureState.RUNNING && all.count(Diagnosis.Grade.FAIL) == 0,
+                all.findings().stream()
+                        .map(it -> new FeatureCheck(it.grade(), it.about(), it.text(), it.cure()))
+                        .toList(),
+                status == null || status.isNull() ? null : status);
+    }
+
+    /// Returns the features' metrics in the text format of Prometheus. The metrics of a feature
+    /// that throws or hangs are omitted.
+    public String metrics() {
+        List<PendingCall<String>> pending =
+                features.stream()
+                        .map(feature -> feature.queries().metrics())
+                        .filter(Objects::nonNull)
+                        .toList();
+        return pending.stream()
+                .map(PendingCall::await)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining());
+    }
+
+    /// Closes all features concurrently, after they have processed their queues. Only the first
+    /// call has an effect.
+    public void close(CloseReason reason) {
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        post(new CloseDelivery(reason));
+        Duration timeout =
+                reason == CloseReason.SERVER_STOPPED
+                        ? timeouts.closeAfterStop()
+                        : timeouts.closeForRestart();
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        try {
+            for (HostedFeature feature : features) {
+                feature.awaitClose(Duration.ofNanos(endNanos - System.nanoTime()), timeout);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.agent.feature;
+
+import org.jspecify.annotations.NullMarked;

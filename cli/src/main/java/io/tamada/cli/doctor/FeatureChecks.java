@@ -1,0 +1,73 @@
+package io.tamada.cli.doctor;
+
+import io.tamada.command.MemberApi;
+import io.tamada.command.StoreOptions;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.DoctorContext;
+import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.FeatureReport;
+import io.tamada.features.api.FeatureReport.FeatureCheck;
+import io.tamada.features.api.FeatureReport.FeatureList;
+import io.tamada.features.api.FeatureReport.FeatureState;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.util.List;
+
+/// Reports the health of each member's features, and the checks that the features contribute.
+final class FeatureChecks {
+
+    private FeatureChecks() {}
+
+    /// Patroni and older releases do not have the endpoint. Patroni treats an unknown path as a
+    /// health check, so any answer that is not a list of features is ignored.
+    ///
+    /// @param answer the member's answer to `GET /v1/features`.
+    static void member(String member, MemberApi.Answer answer, Diagnosis diagnosis) {
+        for (FeatureReport feature : parse(answer)) {
+            for (FeatureCheck check : feature.checks()) {
+                diagnosis.add(
+                        new Diagnosis.Finding(
+                                check.grade(),
+                                member + " " + check.subject(),
+                                check.message(),
+                                check.hint()));
+            }
+            if (feature.state() == FeatureState.STARTING && feature.checks().isEmpty()) {
+                diagnosis.warn(
+                        member + " feature " + feature.name(),
+                        "has not started yet",
+                        "run tamada doctor again in a few seconds");
+            }
+        }
+    }
+
+    private static List<FeatureReport> parse(MemberApi.Answer answer) {
+        try {
+            FeatureList list =
+                    answer.isGood()
+                            ? ApiJson.MAPPER.readValue(answer.text(), FeatureList.class)
+                            : null;
+            return list == null || list.features() == null ? List.of() : list.features();
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
+    /// A check that throws must not hide the other findings.
+    static void cluster(
+            List<FeatureProvider> providers, DoctorContext cluster, Diagnosis diagnosis) {
+        for (FeatureProvider provider : providers) {
+            try {
+                provider.checkCluster(cluster, diagnosis);
+            } catch (StoreOptions.Failure | RuntimeException failure) {
+                diagnosis.fail(
+                        "feature " + provider.name(),
+                        "its checks could not be completed: "
+                                + (failure instanceof StoreOptions.Failure
+                                        ? failure.getMessage()
+                                        : failure.getClass().getName()),
+                        "");
+            }
+        }
+    }
+}

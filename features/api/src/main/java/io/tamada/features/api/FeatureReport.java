@@ -1,0 +1,44 @@
+package io.tamada.features.api;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one feature on one member.
+///
+/// @param healthy whether the feature is running and none of its checks has the grade `FAIL`.
+/// @param checks the failures and hangs that the agent has recorded, then the feature's own checks.
+/// @param status the feature's status section; absent if it has none or did not return it.
+public record FeatureReport(
+        String name,
+        FeatureState state,
+        boolean healthy,
+        List<FeatureCheck> checks,
+        @Nullable JsonNode status) {
+
+    /// The path at which an agent serves a [FeatureList].
+    public static final String PATH = "/v1/features";
+
+    /// The features of one member, ordered by name.
+    public record FeatureList(List<FeatureReport> features) {}
+
+    /// The stage of a feature's life cycle.
+    public enum FeatureState {
+        @JsonProperty("starting")
+        STARTING,
+        @JsonProperty("running")
+        RUNNING,
+        /// The feature could not be constructed or started. A restart of the agent tries again.
+        @JsonProperty("failed")
+        FAILED,
+        @JsonProperty("closed")
+        CLOSED
+    }
+
+    /// One line of `tamada doctor`.
+    ///
+    /// @param hint what the operator should do; empty if there is nothing to do.
+    public record FeatureCheck(
+            Diagnosis.Grade grade, String subject, String message, String hint) {}
+}

@@ -1,0 +1,71 @@
+package io.tamada.features.api;
+
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingsProvider;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Queue;
+import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+
+/// Lists the features on the class path, and adds their settings to the schema.
+///
+/// The settings are read before the agent starts, and a broken feature must not prevent that. A
+/// provider that throws or hangs is therefore omitted here. The agent instantiates it again under
+/// supervision, and then reports the problem.
+public final class InstalledFeatures implements SettingsProvider {
+
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
+
+    record Declaration(
+            String name, FeatureProvider provider, List<SettingDefinition<?>> settings) {}
+
+    private static final class LoadedOnce {
+        static final List<Declaration> ALL =
+                load(ServiceLoader.load(FeatureProvider.class).stream().toList(), LOAD_TIMEOUT);
+    }
+
+    /// Returns the providers, ordered by name.
+    public static List<FeatureProvider> providers() {
+        return LoadedOnce.ALL.stream().map(Declaration::provider).toList();
+    }
+
+    @Override
+    public List<SettingDefinition<?>> settings() {
+        return LoadedOnce.ALL.stream().flatMap(feature -> feature.settings().stream()).toList();
+    }
+
+    static List<Declaration> load(
+            List<? extends Supplier<FeatureProvider>> providers, Duration timeout) {
+        Queue<Declaration> loaded = new ConcurrentLinkedQueue<>();
+        List<Thread> threads = new ArrayList<>();
+        for (Supplier<FeatureProvider> provider : providers) {
+            threads.add(
+                    Thread.ofPlatform()
+                            .name("feature-load")
+                            .daemon()
+                            .uncaughtExceptionHandler(
+                                    (_, failure) ->
+                                            System.err.println(
+                                                    "warning: a feature cannot be loaded: "
+                                                            + failure))
+                            .start(() -> loaded.add(declaration(provider.get()))));
+        }
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        try {
+            for (Thread thread : threads) {
+                var _ = thread.join(Duration.ofNanos(endNanos - System.nanoTime()));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return loaded.stream().sorted(Comparator.comparing(Declaration::name)).toList();
+    }
+
+    private static Declaration declaration(FeatureProvider provider) {
+        return new Declaration(provider.name(), provider, List.copyOf(provider.settings()));
+    }
+}
