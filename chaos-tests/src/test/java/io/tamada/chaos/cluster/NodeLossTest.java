@@ -120,6 +120,7 @@ class NodeLossTest {
     }
 
     @Test
+    @Tag("slow")
     void aKilledPostmasterComesBackInPlaceOnTheSameTimeline() {
         TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);

@@ -17,10 +17,12 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `synchronous_mode` on real servers: whatever was acknowledged is there afterwards.
+@Tag("slow")
 class SynchronousTest {
 
     private static final Duration BACK = Duration.ofSeconds(30);
