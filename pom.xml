@@ -365,9 +365,15 @@
   </build>
 
   <profiles>
-    <!-- -Dunchecked neither fetches nor runs the static analysis, for those who only want to run
-         it. What is compiled so must not stay for a checked build, which would not compile it again; the
-         launcher sees to that. -->
+    <!-- The launcher runs the static analysis beside a build without it. This profile gives the analysis its own
+         output, because Maven does not compile a class again only because the compiler's options have changed. -->
+    <profile>
+      <id>analysis</id>
+      <build>
+        <directory>${project.basedir}/target/analysis</directory>
+      </build>
+    </profile>
+    <!-- With -Dunchecked, Maven neither downloads nor runs the static analysis. -->
     <profile>
       <id>checked</id>
       <activation>

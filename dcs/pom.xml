@@ -68,6 +68,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- A build without tests also resolves this jar, which is then empty. -->
+              <skip>false</skip>
               <includes>
                 <include>io/tamada/dcs/contract/**</include>
                 <include>io/tamada/dcs/etcd/**</include>

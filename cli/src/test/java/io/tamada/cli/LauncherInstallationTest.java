@@ -32,10 +32,7 @@ class LauncherInstallationTest {
 
     @BeforeEach
     void makeMachine() throws IOException {
-        script("checkout/tamada", Files.readString(Path.of("../tamada")));
-        script(
-                "checkout/packaging/apt-install",
-                Files.readString(Path.of("../packaging/apt-install")));
+        LauncherFiles.copyTo(machine.resolve("checkout"));
         for (String directory : List.of("bin", "units", "usr/sbin", "run/systemd/system")) {
             Files.createDirectories(machine.resolve(directory));
         }
@@ -140,6 +137,7 @@ class LauncherInstallationTest {
 
         assertThat(calls())
                 .contains("--no-remove install postgresql-17 etcd-client haproxy patroni pgbouncer")
+                .contains(" shellcheck")
                 .contains("policy 101, needrestart suspended 1");
         assertThat(calls().lines().filter(line -> line.startsWith("systemctl")))
                 .containsExactly(

@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class LauncherTest {
 
-    private static final Path LAUNCHER = Path.of("..", "tamada");
-
     private Path place = Path.of("");
     private Path checkout = Path.of("");
 
@@ -30,8 +28,7 @@ class LauncherTest {
         place = Files.createTempDirectory("tamada-launcher");
         open(place);
         checkout = Files.createDirectories(place.resolve("a check out"));
-        Files.copy(LAUNCHER, checkout.resolve("tamada"));
-        executable(checkout.resolve("tamada"));
+        LauncherFiles.copyTo(checkout);
     }
 
     @AfterEach
@@ -150,7 +147,8 @@ class LauncherTest {
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.output()).contains("run ./tamada build first");
         try (Stream<Path> files = Files.list(checkout)) {
-            assertThat(files).containsExactly(checkout.resolve("tamada"));
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .containsExactlyInAnyOrder("tamada", "scripts", ".ci");
         }
     }
 
@@ -194,7 +192,7 @@ class LauncherTest {
     }
 
     @Test
-    void theHelpNeedsNoJavaAndNamesEveryCommand() throws Exception {
+    void beforeABuildTheHelpNeedsNoJavaAndSaysWhereTheOtherCommandsAre() throws Exception {
         Ran ran = run(Map.of("PATH", "/usr/bin:/bin"), "help");
 
         assertThat(ran.code()).isZero();
@@ -202,17 +200,33 @@ class LauncherTest {
                 .contains("./tamada demo")
                 .contains("./tamada test")
                 .contains("./tamada agent CONFIG.yml")
-                .contains("haproxy-config")
-                .contains("validate-config")
-                .contains(CommandLines.all().getSubcommands().keySet());
+                .contains("After ./tamada build, this help lists them all")
+                .contains("docs/operations/cli.md");
     }
 
     @Test
-    void whatAnOperatorTypesIsAnsweredByWhatIsBuiltAlready() throws Exception {
+    void afterABuildTheHelpEndsWithTheListOfTheProgramWhichNamesEveryCommand() throws Exception {
+        pretendToHaveBuilt();
+
+        Ran ran = run(Map.of("JAVA_HOME", java("jdk", "25").toString()), "help");
+
+        assertThat(ran.output())
+                .contains("./tamada test")
+                .endsWith("argument io.tamada.cli.Main\nargument help\n");
+        assertThat(CommandLines.all().getUsageMessage())
+                .contains(CommandLines.all().getSubcommands().keySet());
+    }
+
+    /// This also fails if a command of the program has the name of one of the launcher's scripts.
+    @Test
+    void everyCommandOfTheProgramIsAnsweredByWhatIsBuiltAlready() throws Exception {
         pretendToHaveBuilt();
         Map<String, String> environment = Map.of("JAVA_HOME", java("jdk", "25").toString());
+        List<String> commands = new ArrayList<>(CommandLines.all().getSubcommands().keySet());
+        commands.remove("demo");
+        commands.add("command-of-a-new-feature");
 
-        for (String command : List.of("list", "edit-config", "query", "flush", "promote-cluster")) {
+        for (String command : commands) {
             assertThat(run(environment, command).output().lines())
                     .contains("argument " + command)
                     .noneMatch(line -> line.contains("building"));
@@ -247,7 +261,8 @@ class LauncherTest {
                         "tr")) {
             Files.createSymbolicLink(tools.resolve(tool), Path.of("/usr/bin", tool));
         }
-        Path tests = Files.createDirectories(checkout.resolve("dcs/src/test/java"));
+        Files.writeString(checkout.resolve("pom.xml"), "<module>features/new</module>\n");
+        Path tests = Files.createDirectories(checkout.resolve("features/new/src/test/java"));
         Files.writeString(tests.resolve("PlainTest.java"), "class PlainTest {}");
         Files.writeString(tests.resolve("WatchTest.java"), "class WatchTest { EtcdServer etcd; }");
         Map<String, String> environment = Map.of("PATH", tools.toString());

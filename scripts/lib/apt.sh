@@ -1,5 +1,5 @@
-# shellcheck shell=sh disable=SC2154 # the launcher sets the variables
-# Installs what the launcher `tamada` is missing with apt-get. The launcher reads this file with `.`.
+# shellcheck shell=sh
+# Installs missing tools with apt-get. This file is a part of tools.sh.
 #
 # The machine may run a production database, so an installation leaves its services as they are:
 # - A temporary policy-rc.d (see invoke-rc.d(8)) prevents packages from starting, stopping or restarting a service.
@@ -34,7 +34,7 @@ apt_packages() {
     etcd) apt-cache search --names-only '^etcd-server$' | cut -d' ' -f1 ;;
     etcdctl) echo etcd-client ;;
     gcc) echo gcc libc6-dev ;;
-    maven | haproxy | patroni | rpm | unzip | curl | prometheus | chromium | npm | pgbouncer | iptables) echo "$1" ;;
+    *) echo "$1" ;;
     esac
 }
 
@@ -110,10 +110,10 @@ restore_after_interrupted_run() {
 # Prints the units of these programs that systemd does not know yet. A unit whose state cannot be read counts as known.
 absent_units() {
     [ -d "$system_root/run/systemd/system" ] || return 0
-    for piece; do
-        case $piece in etcd | haproxy | postgresql | patroni | prometheus | pgbouncer)
-            state=$(systemctl show --value --property LoadState "$piece.service" 2>/dev/null) || state=
-            if [ "$state" = not-found ]; then echo "$piece.service"; fi
+    for tool; do
+        case $tool in etcd | haproxy | postgresql | patroni | prometheus | pgbouncer)
+            state=$(systemctl show --value --property LoadState "$tool.service" 2>/dev/null) || state=
+            if [ "$state" = not-found ]; then echo "$tool.service"; fi
             ;;
         esac
     done
@@ -128,7 +128,7 @@ confirm_installation() {
     case $answer in [yY] | [yY][eE][sS]) ;; *) return 1 ;; esac
 }
 
-# shellcheck disable=SC2086 # lists of words
+# shellcheck disable=SC2086 # These are lists of words.
 finish_installation() {
     trap '' $fatal_signals
     trap - EXIT
@@ -139,18 +139,18 @@ finish_installation() {
 }
 
 # Installs the named programs. The caller checks afterwards which of them are still missing.
-# shellcheck disable=SC2086 # lists of words
+# shellcheck disable=SC2086 # These are lists of words.
 apt_install() {
     as_root true 2>/dev/null && confirm_installation "$@" || return 0
     say "installing what is missing: $*"
     as_root apt-get -qq update || say "apt-get update failed; continuing with the existing package lists"
     wanted=
-    for piece; do
-        if [ "$piece" = maven ] && (unpack_maven) >/dev/null 2>&1; then
+    for tool; do
+        if [ "$tool" = maven ] && (unpack_maven) >/dev/null 2>&1; then
             PATH=$PATH:$own_maven/bin
             wanted="$wanted $(LC_ALL=C apt-cache depends maven | sed -n 's/^ *Depends: \(lib.*\)/\1/p' | tr '\n' ' ')"
         else
-            wanted="$wanted $(apt_packages "$piece" | tr '\n' ' ')"
+            wanted="$wanted $(apt_packages "$tool" | tr '\n' ' ')"
         fi
     done
     case $wanted in *[!\ ]*) ;; *) return 0 ;; esac

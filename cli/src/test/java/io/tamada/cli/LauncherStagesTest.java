@@ -1,0 +1,177 @@
+package io.tamada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Runs `./tamada test` and `.ci/run` in a checkout whose Maven only records its arguments and
+/// writes a test report. The machine has neither Docker nor Node nor apt-get.
+@Timeout(60)
+class LauncherStagesTest {
+
+    private static final String REAL_TOOLS =
+            "sh awk cat chmod cksum cp dirname find flock grep head id ln mkdir mv nice readlink rm"
+                    + " sed sort tee tr xargs";
+    private static final String FAKE_TOOLS =
+            "gcc etcd etcdctl haproxy patronictl pgbouncer prometheus curl";
+
+    @TempDir Path machine;
+
+    private record StageRun(int code, String output) {
+        String closingLine() {
+            return output.lines().toList().getLast();
+        }
+    }
+
+    @BeforeEach
+    void makeMachine() throws IOException {
+        LauncherFiles.copyTo(machine.resolve("check out"));
+        write("check out/pom.xml", "<module>cli</module>\n<module>features/new</module>\n");
+        for (String file :
+                List.of(
+                        ".mvn/jvm.config",
+                        "docker/jvm.options",
+                        "packaging/rehearse",
+                        "cli/pom.xml",
+                        "features/new/pom.xml",
+                        "features/new/src/test/java/NewTest.java")) {
+            write("check out/" + file, "");
+        }
+        fake("check out/packaging/train", "");
+        write("jdk/release", "JAVA_VERSION=\"25\"\n");
+        fake("jdk/bin/java", "");
+        fake("jdk/bin/jlink", "");
+        for (String tool : FAKE_TOOLS.split(" ", -1)) {
+            fake("bin/" + tool, "");
+        }
+        for (String tool : REAL_TOOLS.split(" ", -1)) {
+            fake("bin/" + tool, "exec /usr/bin/" + tool + " \"$@\"");
+        }
+        fake("bin/postgres", "echo 'postgres (PostgreSQL) 17.2'");
+        fake("bin/shellcheck", "[ \"$FAILING\" != shellcheck ]");
+        fake(
+                "bin/mvn",
+                """
+                echo "$*" >>"$HOME/calls"
+                reports=features/new/target/surefire-reports
+                case " $* " in
+                *" package "*) mkdir -p cli/target/stage/lib ;;
+                *" test "*)
+                    mkdir -p $reports
+                    echo '<testsuite tests="3" errors="0" skipped="1" failures="0">' >$reports/TEST-a.xml
+                esac
+                case " $* " in *" $FAILING "*) echo "[ERROR] a finding" && exit 1 ;; esac""");
+    }
+
+    private void write(String file, String text) throws IOException {
+        Path path = machine.resolve(file);
+        Files.createDirectories(path.getParent());
+        Files.writeString(path, text);
+    }
+
+    private void fake(String file, String commands) throws IOException {
+        write(file, "#!/bin/sh\n" + commands + "\n");
+        Files.setPosixFilePermissions(
+                machine.resolve(file), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private StageRun run(String command) throws Exception {
+        return run(command, "nothing");
+    }
+
+    /// @param failing `shellcheck`, or an argument with which Maven fails.
+    private StageRun run(String command, String failing) throws Exception {
+        var builder =
+                new ProcessBuilder("/bin/sh", "-c", command)
+                        .directory(machine.resolve("check out").toFile())
+                        .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "PATH",
+                                machine + "/bin",
+                                "HOME",
+                                machine.toString(),
+                                "JAVA_HOME",
+                                machine + "/jdk",
+                                "TAMADA_SYSTEM_ROOT",
+                                machine.toString(),
+                                "FAILING",
+                                failing));
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new StageRun(process.waitFor(), output);
+    }
+
+    private List<String> mavenCallsWith(String argument) throws IOException {
+        return Files.readAllLines(machine.resolve("calls")).stream()
+                .filter(call -> List.of(call.split(" ", -1)).contains(argument))
+                .toList();
+    }
+
+    @Test
+    void ciRunsEveryPartOnceAndItsClosingLineSaysWhatWasSkipped() throws Exception {
+        StageRun ci = run(".ci/run");
+
+        assertThat(ci.code()).as(ci.output()).isZero();
+        assertThat(mavenCallsWith("test"))
+                .satisfiesExactly(
+                        quick -> assertThat(quick).contains("-DexcludedGroups=slow"),
+                        slow -> assertThat(slow).contains("-Dgroups=slow"));
+        for (String once : List.of("package", "-Panalysis", "spotless:check")) {
+            assertThat(mavenCallsWith(once)).hasSize(1);
+        }
+        assertThat(ci.closingLine())
+                .startsWith("CI passed: [quick] 2 passed, 0 failed, 1 skipped")
+                .contains(
+                        "Node (npm) is not installed", "[slow] 2 passed", "Docker is not running");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "test, the tests",
+        "-Panalysis, the static analysis",
+        "spotless:check, the format check",
+        "shellcheck, shellcheck"
+    })
+    void aPartThatFailsEndsCiAndIsNamedInTheClosingLine(String failing, String part)
+            throws Exception {
+        StageRun ci = run(".ci/run", failing);
+
+        assertThat(ci.code()).isEqualTo(1);
+        assertThat(ci.closingLine()).startsWith("CI failed:").contains("FAILED: " + part);
+        assertThat(mavenCallsWith("-Dgroups=slow")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NewTest", "-Dtest=NewTest", "--thorough"})
+    void slowTestsAreNotExcludedWhenTheyAreAskedFor(String argument) throws Exception {
+        StageRun test = run("./tamada test " + argument);
+
+        assertThat(test.code()).as(test.output()).isZero();
+        assertThat(mavenCallsWith("test")).singleElement().asString().doesNotContain("slow");
+    }
+
+    @Test
+    void aModuleThatTheRootPomDoesNotListIsReported() throws Exception {
+        write("check out/features/forgotten/pom.xml", "");
+
+        StageRun build = run("./tamada build");
+
+        assertThat(build.code()).isEqualTo(2);
+        assertThat(build.output()).contains("add <module>features/forgotten</module>");
+    }
+}

@@ -1,0 +1,43 @@
+# shellcheck shell=sh
+# Starts the program that was built. Requires java.sh.
+
+# Replaces this shell with Java. It uses the directory behind the link target/dist, so that a later build does not
+# take files away from a running agent.
+run() {
+    real=$(readlink -f "$dist")
+    case $1 in
+    agent | node) if [ "$(id -u)" = 0 ] && ! open_to_all "$real"; then use_readable_copy; fi ;;
+    esac
+    # Two arenas are enough for glibc. Further arenas grow over time and are never released.
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+    # Java encodes file names as the locale says, so it needs a UTF-8 locale. It restores the user's locale for
+    # PostgreSQL and for scripts.
+    if [ "$(locale charmap 2>/dev/null)" != UTF-8 ]; then
+        export TAMADA_LC_ALL="${LC_ALL:-}" LC_ALL=C.UTF-8
+    fi
+    for jar in "$real"/lib/tamada-cli-*.jar; do :; done
+    set -- "-Dtamada.launcher=$root/tamada" -cp "$jar" io.tamada.cli.Main "$@"
+    if [ -r "$real/tamada.aot" ]; then set -- "-XX:AOTCache=$real/tamada.aot" "$@"; fi
+    exec "$java_home/bin/java" "@$real/jvm.options" "$@"
+}
+
+# An agent that root starts switches to the owner of the data directory, who cannot read a checkout below /root.
+# Such an agent runs from a copy of the build. The three newest copies are kept.
+use_readable_copy() {
+    cache=/var/cache/tamada
+    copy=$cache/$(basename "$real")
+    if [ ! -d "$copy" ]; then
+        (umask 022 && mkdir -p "$cache" && cp -Rp "$real" "$copy.$$") ||
+            die 1 "cannot copy the program to $cache; run chmod o+x on the directories above $real"
+        mv -T "$copy.$$" "$copy" 2>/dev/null || rm -rf "$copy.$$"
+        # shellcheck disable=SC2012 # The names contain only digits and hyphens.
+        ls -dt "$cache"/dist-* | tail -n +4 | xargs -r rm -rf
+    fi
+    real=$copy
+}
+
+run_built() {
+    is_built || die 2 "nothing is built yet, run ./tamada build first (in $root)"
+    need_java jre
+    run "$@"
+}
