@@ -10,7 +10,7 @@ import io.tamada.core.member.MemberTags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.http.HttpTimeoutException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +54,7 @@ class MemberSilenceTest {
     void itTakesTooLong() {
         assertThat(
                         MemberApi.words(
-                                new HttpTimeoutException("request timed out"),
+                                new SocketTimeoutException("request timed out"),
                                 Duration.ofSeconds(10)))
                 .isEqualTo("no answer within 10 s");
         assertThat(MemberApi.words(new IOException(), Duration.ofSeconds(10)))

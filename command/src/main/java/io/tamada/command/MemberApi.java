@@ -6,21 +6,17 @@ import io.tamada.config.StoreSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebClient;
+import io.tamada.platform.http.WebFailures;
+import io.tamada.platform.http.WebRequest;
+import io.tamada.platform.http.WebResponse;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.control.Body;
 import io.tamada.rest.control.ControlApi;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -65,8 +61,8 @@ public final class MemberApi {
         }
     }
 
-    private final HttpClient client;
-    private final String authorization;
+    private final WebClient client;
+    private final @Nullable String authorization;
     private final Duration patience;
     private final Duration resultTimeout;
 
@@ -78,16 +74,11 @@ public final class MemberApi {
     public MemberApi(StoreSettings settings, Duration patience) throws StoreOptions.Failure {
         this.patience = patience;
         this.resultTimeout = RESULT;
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT);
-        builder.sslContext(tls(settings.tls()));
-        client = builder.build();
+        client = WebClient.DEFAULT.withTls(tls(settings.tls())).withConnectTimeout(CONNECT);
         var login = settings.authentication();
         authorization =
                 login == null
-                        ? ""
+                        ? null
                         : "Basic "
                                 + new RestSettings.Login(
                                                 login.username(), login.password().reveal())
@@ -173,59 +164,37 @@ public final class MemberApi {
         return answer;
     }
 
-    /// The client's own exceptions say little, or nothing.
-    public static String words(IOException silent, Duration patience) {
-        return switch (silent) {
-            case HttpConnectTimeoutException _ ->
-                    "no connection within %d s".formatted(CONNECT.toSeconds());
-            case HttpTimeoutException _ -> "no answer within %d s".formatted(patience.toSeconds());
-            case ConnectException _ when isUnresolved(silent) -> "its host name is not known";
-            case ConnectException _ ->
-                    silent.getMessage() == null ? "connection refused" : silent.getMessage();
-            default -> silent.getMessage() == null ? "no answer" : silent.getMessage();
-        };
-    }
-
-    private static boolean isUnresolved(Throwable refused) {
-        for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnresolvedAddressException
-                    || cause instanceof UnknownHostException) {
-                return true;
-            }
+    /// Describes why a request with this timeout has got no response.
+    public static String words(IOException failure, Duration timeout) {
+        if (!WebFailures.isTimeout(failure)) {
+            return WebFailures.describe(failure);
         }
-        return false;
+        return WebFailures.wasNotSent(failure)
+                ? "no connection within %d s"
+                        .formatted(Math.min(CONNECT.toSeconds(), timeout.toSeconds()))
+                : "no answer within %d s".formatted(timeout.toSeconds());
     }
 
     private Answer send(Member member, String method, String path, String body, Duration within) {
         if (member.apiUrl().isEmpty()) {
             return new Answer(0, "it has no API");
         }
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(member.apiUrl()).resolve(path))
-                        .timeout(within)
-                        .header("Content-Type", "application/json")
-                        .header(ControlApi.OPERATOR_HEADER, Operator.name())
-                        .method(
-                                method,
-                                body.isEmpty()
-                                        ? HttpRequest.BodyPublishers.noBody()
-                                        : HttpRequest.BodyPublishers.ofString(body));
-        if (!authorization.isEmpty()) {
-            request.header("Authorization", authorization);
-        }
+        String url = URI.create(member.apiUrl()).resolve(path).toString();
+        WebRequest request =
+                WebRequest.of(method, url, method.equals("GET") ? null : body)
+                        .withHeader("Content-Type", "application/json")
+                        .withHeader(ControlApi.OPERATOR_HEADER, Operator.name())
+                        .withHeader("Authorization", authorization);
         try {
-            HttpResponse<String> response =
-                    client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body());
-        } catch (HttpConnectTimeoutException | ConnectException unreachable) {
-            return new Answer(0, words(unreachable, within));
-        } catch (IOException silent) {
-            boolean late = silent instanceof HttpTimeoutException && !method.equals("GET");
+            WebResponse response = client.send(request, within);
+            return new Answer(response.status(), response.body());
+        } catch (IOException failure) {
+            boolean sent = !WebFailures.wasNotSent(failure);
+            boolean late = sent && WebFailures.isTimeout(failure) && !method.equals("GET");
             return new Answer(
-                    0, words(silent, within) + (late ? "; it may be done all the same" : ""), true);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return new Answer(0, "interrupted", true);
+                    0,
+                    words(failure, within) + (late ? "; it may be done all the same" : ""),
+                    sent);
         }
     }
 }

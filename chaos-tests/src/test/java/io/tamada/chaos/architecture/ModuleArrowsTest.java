@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -154,8 +155,18 @@ class ModuleArrowsTest {
     @Test
     void nettyIsSeenOnlyByThoseWhoSpeakOverIt() {
         onlyIn(
-                List.of("io.tamada.rest..", "io.tamada.dcs..", "io.tamada.agent.run.."),
+                List.of(
+                        "io.tamada.platform.http..",
+                        "io.tamada.rest..",
+                        "io.tamada.dcs..",
+                        "io.tamada.agent.run.."),
                 "io.netty..");
+    }
+
+    @Test
+    void thereIsOneHttpClient() {
+        onlyIn(List.of(), "java.net.http..");
+        noClasses().should().dependOnClassesThat().areAssignableTo(URLConnection.class).check(ALL);
     }
 
     @Test

@@ -77,6 +77,5 @@ final class ClusterPoll implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
-        source.close();
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Reads `GET /cluster` from several members concurrently.
-final class ClusterPoller implements AutoCloseable {
+final class ClusterPoller {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -82,16 +82,10 @@ final class ClusterPoller implements AutoCloseable {
             // The operator may have replaced the CA certificate.
             try {
                 source = ClusterSource.trusting(caFile, TIMEOUT);
-                client.close();
             } catch (IOException unreadable) {
                 errors.add(String.valueOf(unreadable.getMessage()));
             }
         }
         return new Result(answers, errors);
-    }
-
-    @Override
-    public void close() {
-        source.close();
     }
 }

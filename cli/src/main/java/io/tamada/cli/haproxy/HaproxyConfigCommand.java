@@ -286,7 +286,8 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         } catch (IOException unusable) {
             throw usage("--config-file: " + unusable.getMessage());
         }
-        try (ClusterPoller poller = new ClusterPoller(caFile)) {
+        try {
+            ClusterPoller poller = new ClusterPoller(caFile);
             new MembershipFollower(
                             from, poller, proxy, MembersFile.nextTo(configFile, from), this::warn)
                     .run();
@@ -364,16 +365,15 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     }
 
     private ClusterDocument readFirst() throws IOException {
-        try (var source = ClusterSource.trusting(caFile, READ_TIMEOUT)) {
-            for (URI address : from.subList(0, from.size() - 1)) {
-                try {
-                    return source.read(address);
-                } catch (IOException unreachable) {
-                    warn(unreachable.getMessage());
-                }
+        var source = ClusterSource.trusting(caFile, READ_TIMEOUT);
+        for (URI address : from.subList(0, from.size() - 1)) {
+            try {
+                return source.read(address);
+            } catch (IOException unreachable) {
+                warn(unreachable.getMessage());
             }
-            return source.read(from.getLast());
         }
+        return source.read(from.getLast());
     }
 
     private List<ProxyMember> proxied(ClusterDocument cluster) throws IOException {

@@ -165,7 +165,6 @@ final class MembershipFollowerTest {
     private MembershipFollower follower() throws IOException {
         List<URI> seeds = List.of(URI.create("http://127.0.0.1:" + one.port));
         ClusterPoller poller = new ClusterPoller(null);
-        resources.add(poller);
         return new MembershipFollower(
                 seeds,
                 poller,

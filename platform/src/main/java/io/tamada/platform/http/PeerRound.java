@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -15,69 +16,81 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts one question to several members, all at once, and waits for the last answer or the
+/// Sends one request to several members in parallel, and waits for the last response or the
 /// deadline.
 ///
-/// Each request has a platform thread for its short life: looking up a host name is a native call
-/// that no deadline reaches, so it must neither hold a carrier of virtual threads nor keep the
-/// caller waiting. Such a thread may outlive the call; how many may is bounded.
+/// Each request runs on its own platform thread. A name lookup is a native call that no deadline
+/// can stop, so it must neither occupy a carrier of virtual threads nor keep the caller waiting.
+/// Such a thread can outlive the call, and the number of such threads is bounded.
 public final class PeerRound {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerRound.class);
 
-    /// Requests under way, abandoned ones included; an application has up to a hundred places.
+    /// The limit includes abandoned requests. Node discovery can list up to a hundred addresses.
     private static final int REQUEST_LIMIT = 128;
 
-    private static final String LATE = "no answer in time";
+    /// A status document has about 1 kB. No usable response is larger than this.
+    private static final int BODY_LIMIT_BYTES = 256 * 1024;
 
     /// @param url API URL of the member.
-    public record Target(String name, String url) {}
+    public record Target(String name, String url) {
 
-    /// The caller's reading of an answer, or of none.
+        boolean isSecure() {
+            return url.toLowerCase(Locale.ROOT).startsWith("https://");
+        }
+    }
+
+    /// Converts a response, or the lack of one, into the caller's result.
     public interface Reading<T> {
-        T answered(String name, PeerRequest.Answer answer) throws IOException;
+        T answered(String name, WebResponse answer) throws IOException;
 
-        /// What the first answer leads to ask, whose answer then counts; null for nothing more.
-        default PeerRequest.@Nullable Question next(PeerRequest.Answer first) throws IOException {
+        /// Returns a second request, whose response replaces the first; null if there is none.
+        default @Nullable PeerRequest next(WebResponse first) throws IOException {
             return null;
         }
 
         T missing(String name, String reason);
     }
 
-    /// @param stamps of the files that it was made from.
+    /// @param stamps identify the versions of the files from which the context was made.
     private record Prepared(List<String> stamps, SSLContext context) {}
 
     private final @Nullable PeerTls tls;
     private volatile @Nullable Prepared prepared;
     private final Semaphore free = new Semaphore(REQUEST_LIMIT);
 
-    /// @param tls null for strangers: then their names are checked, by the authorities that the
-    ///     Java runtime knows.
+    /// @param tls null for servers that are not members. Their certificates are verified, including
+    ///     the host name, against the certificate authorities of the Java runtime.
     public PeerRound(@Nullable PeerTls tls) {
         this.tls = tls;
     }
 
-    /// One result for each target, in the same order.
+    /// Returns one result for each target, in the same order.
     public <T> List<T> ask(
-            List<Target> targets,
-            PeerRequest.Question question,
-            Duration timeout,
-            Reading<T> reading) {
+            List<Target> targets, PeerRequest request, Duration timeout, Reading<T> reading) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        SSLContext context = anyHttps(targets) ? tlsContext() : null;
+        SSLContext context =
+                tls != null && targets.stream().anyMatch(Target::isSecure) ? tlsContext(tls) : null;
+        WebClient client =
+                WebClient.DEFAULT
+                        .with()
+                        .tls(context)
+                        .verifiesHostName(tls == null)
+                        .bodyLimitBytes(BODY_LIMIT_BYTES)
+                        .build();
         AtomicReferenceArray<@Nullable T> results = new AtomicReferenceArray<>(targets.size());
         CountDownLatch unanswered = new CountDownLatch(targets.size());
-        List<PeerRequest> requests = new ArrayList<>(targets.size());
+        List<HttpTransfer> transfers = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             Target target = targets.get(i);
-            PeerRequest request =
-                    new PeerRequest(target.url(), question, context, tls == null, deadlineNanos);
-            requests.add(request);
+            HttpTransfer transfer = new HttpTransfer(client, deadlineNanos);
+            transfers.add(transfer);
             int slot = i;
-            if (!free.tryAcquire()) {
-                results.set(
-                        slot, reading.missing(target.name(), "too many requests are under way"));
+            boolean lacksTls = tls != null && context == null && target.isSecure();
+            if (lacksTls || !free.tryAcquire()) {
+                String reason =
+                        lacksTls ? "TLS is not usable here" : "too many requests are under way";
+                results.set(slot, reading.missing(target.name(), reason));
                 unanswered.countDown();
                 continue;
             }
@@ -87,7 +100,7 @@ public final class PeerRound {
                     .start(
                             () -> {
                                 try {
-                                    results.set(slot, result(target.name(), request, reading));
+                                    results.set(slot, result(target, transfer, request, reading));
                                 } finally {
                                     free.release();
                                     unanswered.countDown();
@@ -98,17 +111,23 @@ public final class PeerRound {
         List<T> all = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             T result = results.get(i);
-            requests.get(i).abort();
-            all.add(result == null ? reading.missing(targets.get(i).name(), LATE) : result);
+            IOException _ = transfers.get(i).abort();
+            all.add(
+                    result == null
+                            ? reading.missing(targets.get(i).name(), HttpTransfer.TIMED_OUT)
+                            : result);
         }
         return all;
     }
 
-    private static <T> T result(String name, PeerRequest request, Reading<T> reading) {
+    private static <T> T result(
+            Target target, HttpTransfer transfer, PeerRequest request, Reading<T> reading) {
+        String name = target.name();
         try {
-            PeerRequest.Answer answer = request.answer();
-            PeerRequest.Question next = reading.next(answer);
-            return reading.answered(name, next == null ? answer : request.answer(next));
+            WebResponse first = transfer.execute(request.to(target.url()));
+            PeerRequest next = reading.next(first);
+            return reading.answered(
+                    name, next == null ? first : transfer.execute(next.to(target.url())));
         } catch (IOException | RuntimeException failure) {
             String reason = failure.getMessage();
             return reading.missing(
@@ -116,24 +135,12 @@ public final class PeerRound {
         }
     }
 
-    private static boolean anyHttps(List<Target> targets) {
-        for (Target target : targets) {
-            if (target.url().startsWith("https://")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// Made anew when a file has changed, so that renewed certificates are seen. Otherwise the same
-    /// one: reading keys takes long on a busy machine, and members resume sessions that they had,
-    /// while a race leaves little time for an answer. Null when the files cannot be
-    /// used; members with plain URLs are asked all the same.
-    private @Nullable SSLContext tlsContext() {
+    /// Returns the same context until one of its files changes. Reading keys is slow on a busy
+    /// machine, a kept context resumes TLS sessions, and a leader election leaves little time for a
+    /// response. Returns null if the files cannot be used; members with `http` URLs are still
+    /// asked.
+    private @Nullable SSLContext tlsContext(PeerTls tls) {
         try {
-            if (tls == null) {
-                return SSLContext.getDefault();
-            }
             List<String> stamps = tls.stamps();
             Prepared before = prepared;
             if (before != null && before.stamps().equals(stamps)) {
@@ -152,7 +159,7 @@ public final class PeerRound {
         try {
             boolean _ = unanswered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
-            // The caller is being ended: report what there is, and let it see the interrupt.
+            // The caller is being stopped. It gets the results so far, and sees the interrupt.
             Thread.currentThread().interrupt();
         }
     }

@@ -17,13 +17,12 @@ public final class WebQuestions {
         record Nothing(String reason) implements Outcome {}
     }
 
-    private static final PeerRequest.Question GET =
-            new PeerRequest.Question("GET", null, null, null);
+    private static final PeerRequest GET = new PeerRequest("GET", null, null, null);
 
     private static final PeerRound.Reading<Outcome> READING =
             new PeerRound.Reading<>() {
                 @Override
-                public Outcome answered(String name, PeerRequest.Answer answer) {
+                public Outcome answered(String name, WebResponse answer) {
                     return new Outcome.Said(answer.status(), answer.body());
                 }
 
@@ -54,7 +53,7 @@ public final class WebQuestions {
             Duration timeout) {
         return round.ask(
                         List.of(new PeerRound.Target("member", apiUrl)),
-                        new PeerRequest.Question("POST", path, authorization, "{}", operator),
+                        new PeerRequest("POST", path, authorization, "{}", operator),
                         timeout,
                         READING)
                 .getFirst();
@@ -71,7 +70,7 @@ public final class WebQuestions {
                 members.stream()
                         .map(member -> new PeerRound.Target(member.name().value(), member.apiUrl()))
                         .toList(),
-                new PeerRequest.Question("POST", path, authorization, body),
+                new PeerRequest("POST", path, authorization, body),
                 timeout,
                 READING);
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class AddressProbe {
     public @Nullable Agent agentAt(String apiUrl, Duration timeout) {
         return round.ask(
                         List.of(new PeerRound.Target("address", apiUrl)),
-                        PeerRequest.Question.STATUS,
+                        PeerRequest.STATUS,
                         timeout,
                         READING)
                 .getFirst()
@@ -41,7 +42,7 @@ public final class AddressProbe {
     private static final PeerRound.Reading<Found> READING =
             new PeerRound.Reading<>() {
                 @Override
-                public Found answered(String name, PeerRequest.Answer answer) throws IOException {
+                public Found answered(String name, WebResponse answer) throws IOException {
                     JsonNode patroni = JSON.readTree(answer.body()).path("patroni");
                     return patroni.has("scope") && patroni.has("name")
                             ? new Found(

@@ -7,6 +7,7 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebResponse;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.document.FailsafeDocument;
 import java.time.Duration;
@@ -27,7 +28,7 @@ public final class HttpFailsafePeers implements FailsafePeers {
     private static final PeerRound.Reading<FailsafeAnswer> READING =
             new PeerRound.Reading<>() {
                 @Override
-                public FailsafeAnswer answered(String name, PeerRequest.Answer answer) {
+                public FailsafeAnswer answered(String name, WebResponse answer) {
                     return answer.status() == OK && answer.body().equals(FailsafeDocument.ACCEPTED)
                             ? new FailsafeAnswer.Accepted(
                                     name,
@@ -60,8 +61,7 @@ public final class HttpFailsafePeers implements FailsafePeers {
         }
         return round.ask(
                 targets,
-                new PeerRequest.Question(
-                        "POST", "/failsafe", authorization(), FailsafeDocument.of(call)),
+                new PeerRequest("POST", "/failsafe", authorization(), FailsafeDocument.of(call)),
                 timeout,
                 READING);
     }
@@ -84,7 +84,7 @@ public final class HttpFailsafePeers implements FailsafePeers {
     }
 
     /// Shown to people, and it comes from another machine: printable, and not too long.
-    private static String refusal(PeerRequest.Answer answer) {
+    private static String refusal(WebResponse answer) {
         String text = answer.body().replaceAll("[^ -~]", " ").strip();
         return "HTTP status "
                 + answer.status()

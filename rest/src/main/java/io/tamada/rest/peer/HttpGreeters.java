@@ -7,6 +7,7 @@ import io.tamada.core.port.Greeters;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebResponse;
 import io.tamada.rest.greeting.GreetingApi;
 import io.tamada.rest.greeting.GreetingKey;
 import io.tamada.rest.greeting.GreetingRound;
@@ -25,8 +26,7 @@ public final class HttpGreeters implements Greeters {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpGreeters.class);
 
-    private static final PeerRequest.Question FIRST =
-            new PeerRequest.Question("GET", GreetingRound.PATH, null, null);
+    private static final PeerRequest FIRST = new PeerRequest("GET", GreetingRound.PATH, null, null);
 
     private final GreetingKey key;
     private final GreetingApi desk;
@@ -94,14 +94,14 @@ public final class HttpGreeters implements Greeters {
     private record Greeted(GreetingRound greetingRound) implements PeerRound.Reading<Heard> {
 
         @Override
-        public PeerRequest.Question next(PeerRequest.Answer first) throws IOException {
-            return new PeerRequest.Question(
-                    "GET", greetingRound.pathAfter(first.inOrder()), null, null);
+        public PeerRequest next(WebResponse first) throws IOException {
+            return new PeerRequest(
+                    "GET", greetingRound.pathAfter(first.successfulBody()), null, null);
         }
 
         @Override
-        public Heard answered(String name, PeerRequest.Answer answer) throws IOException {
-            return new Heard.Of(greetingRound.greeting(answer.inOrder()));
+        public Heard answered(String name, WebResponse answer) throws IOException {
+            return new Heard.Of(greetingRound.greeting(answer.successfulBody()));
         }
 
         @Override

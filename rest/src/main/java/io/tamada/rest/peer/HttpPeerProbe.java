@@ -7,6 +7,7 @@ import io.tamada.core.port.PeerProbe;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,11 +20,10 @@ public final class HttpPeerProbe implements PeerProbe {
     private static final PeerRound.Reading<PeerReport> READING =
             new PeerRound.Reading<>() {
                 @Override
-                public PeerReport answered(String name, PeerRequest.Answer answer)
-                        throws IOException {
+                public PeerReport answered(String name, WebResponse answer) throws IOException {
                     return PeerDocument.report(
                             new MemberName(name),
-                            answer.inOrder().getBytes(StandardCharsets.UTF_8));
+                            answer.successfulBody().getBytes(StandardCharsets.UTF_8));
                 }
 
                 @Override
@@ -44,6 +44,6 @@ public final class HttpPeerProbe implements PeerProbe {
         for (Member member : members) {
             targets.add(new PeerRound.Target(member.name().value(), member.apiUrl()));
         }
-        return round.ask(targets, PeerRequest.Question.STATUS, timeout, READING);
+        return round.ask(targets, PeerRequest.STATUS, timeout, READING);
     }
 }

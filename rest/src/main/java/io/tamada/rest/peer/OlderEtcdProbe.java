@@ -3,6 +3,7 @@ package io.tamada.rest.peer;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
+import io.tamada.platform.http.WebResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ public final class OlderEtcdProbe {
         List<Answer> answers =
                 round.ask(
                         targets,
-                        new PeerRequest.Question("GET", "/v2/keys" + key, authorization, null),
+                        new PeerRequest("GET", "/v2/keys" + key, authorization, null),
                         timeout,
                         READING);
         if (answers.contains(Answer.SOMETHING)) {
@@ -68,7 +69,7 @@ public final class OlderEtcdProbe {
     private static final PeerRound.Reading<Answer> READING =
             new PeerRound.Reading<>() {
                 @Override
-                public Answer answered(String name, PeerRequest.Answer answer) {
+                public Answer answered(String name, WebResponse answer) {
                     if (answer.status() == NOT_FOUND) {
                         return Answer.NOTHING;
                     }

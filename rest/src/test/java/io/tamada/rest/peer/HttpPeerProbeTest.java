@@ -182,7 +182,7 @@ class HttpPeerProbeTest {
                 ask(
                         Duration.ofMinutes(1),
                         client -> {
-                            assertThat(readRequest(client)).startsWith("GET /patroni HTTP/1.0\r\n");
+                            assertThat(readRequest(client)).startsWith("GET /patroni HTTP/1.1\r\n");
                             String body =
                                     "{\"xlog\":{\"replayed_location\":9},\"watchdog_failed\":true}";
                             String head =
@@ -264,7 +264,7 @@ class HttpPeerProbeTest {
                 answers("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
         unreachable(
                 AMPLE,
-                "its answer is chunked, against HTTP/1.0",
+                "its answer is not a JSON object",
                 answers("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"));
         unreachable(
                 AMPLE,

@@ -1,12 +1,15 @@
 package io.tamada.features.observability.events;
 
 import io.tamada.config.Secret;
+import io.tamada.core.net.HostPort;
+import io.tamada.platform.http.WebProxy;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -53,6 +56,13 @@ record WebhookProxy(String host, int port, String user, Secret password) {
                             .formatted(name));
         }
         return proxy;
+    }
+
+    WebProxy toWebProxy() {
+        byte[] login = (user + ":" + password.reveal()).getBytes(StandardCharsets.UTF_8);
+        return new WebProxy(
+                new HostPort(host.replaceAll("[\\[\\]]", ""), port),
+                user.isEmpty() ? null : "Basic " + Base64.getEncoder().encodeToString(login));
     }
 
     /// The lowercase name takes precedence, as it does in curl.

@@ -2,19 +2,18 @@ package io.tamada.features.observability.events;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.Webhook;
+import io.tamada.platform.http.WebClient;
+import io.tamada.platform.http.WebRequest;
+import io.tamada.platform.http.WebResponse;
 import java.io.IOException;
-import java.net.Authenticator;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.PasswordAuthentication;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -28,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Webhooks.
 final class WebhookRequest {
 
-    private static final int TIMEOUT_MILLIS = 5000;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// Of clouds whose metadata service has no link-local address.
     private static final List<InetAddress> METADATA =
@@ -40,11 +40,6 @@ final class WebhookRequest {
                             "192.0.0.192")
                     .map(InetAddress::ofLiteral)
                     .toList();
-
-    static {
-        // By default Java sends no Basic credentials to a proxy that tunnels HTTPS.
-        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-    }
 
     private WebhookRequest() {}
 
@@ -59,7 +54,7 @@ final class WebhookRequest {
                 return WebhookResult.unavailable(
                         "its address is link-local or a metadata service's, and is refused");
             }
-            return post(open(url, proxy), hook, event.id(), body(hook.format(), scope, event));
+            return post(client(proxy), hook, event.id(), body(hook.format(), scope, event));
         } catch (IOException | GeneralSecurityException | RuntimeException failure) {
             return WebhookResult.unavailable(
                     failure.toString().replace(hook.url().reveal(), "its URL")
@@ -84,36 +79,13 @@ final class WebhookRequest {
         }
     }
 
-    private static HttpURLConnection open(URL url, @Nullable WebhookProxy proxy)
-            throws IOException {
-        if (proxy == null) {
-            return (HttpURLConnection) url.openConnection();
-        }
-        var address = InetSocketAddress.createUnresolved(proxy.host(), proxy.port());
-        var connection =
-                (HttpURLConnection) url.openConnection(new Proxy(Proxy.Type.HTTP, address));
-        connection.setAuthenticator(new ProxyLogin(proxy));
-        return connection;
-    }
-
-    /// Gives the credentials to the proxy once, and never to the receiver.
-    private static final class ProxyLogin extends Authenticator {
-        private final WebhookProxy proxy;
-        private boolean used;
-
-        ProxyLogin(WebhookProxy proxy) {
-            this.proxy = proxy;
-        }
-
-        @Override
-        protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-            if (used || proxy.user().isEmpty() || getRequestorType() != RequestorType.PROXY) {
-                return null;
-            }
-            used = true;
-            return new PasswordAuthentication(
-                    proxy.user(), proxy.password().reveal().toCharArray());
-        }
+    private static WebClient client(@Nullable WebhookProxy proxy) {
+        return WebClient.DEFAULT
+                .with()
+                .connectTimeout(CONNECT_TIMEOUT)
+                .bodyLimitBytes(WebClient.IGNORE_BODY)
+                .proxy(proxy == null ? null : proxy.toWebProxy())
+                .build();
     }
 
     static boolean isRefused(InetAddress address) {
@@ -122,21 +94,19 @@ final class WebhookRequest {
                 || METADATA.contains(address);
     }
 
-    private static WebhookResult post(
-            HttpURLConnection connection, Webhook hook, String id, String body)
+    private static WebhookResult post(WebClient client, Webhook hook, String id, String body)
             throws IOException, GeneralSecurityException {
         String now = Long.toString(Instant.now().getEpochSecond());
-        connection.setConnectTimeout(TIMEOUT_MILLIS);
-        connection.setReadTimeout(TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(false);
-        connection.setDoOutput(true);
-        connection.setRequestProperty(
-                "Content-Type",
+        String contentType =
                 hook.format() == Webhook.Format.SLACK
                         ? "application/json"
-                        : "application/cloudevents+json");
-        connection.setRequestProperty("webhook-id", id);
-        connection.setRequestProperty("webhook-timestamp", now);
+                        : "application/cloudevents+json";
+        WebRequest request =
+                WebRequest.of("POST", hook.url().reveal(), body)
+                        .withHeader("Content-Type", contentType)
+                        .withHeader("User-Agent", "Tamada")
+                        .withHeader("webhook-id", id)
+                        .withHeader("webhook-timestamp", now);
         if (hook.key() != null) {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(
@@ -144,18 +114,14 @@ final class WebhookRequest {
                             Base64.getDecoder().decode(hook.key().reveal()), "HmacSHA256"));
             byte[] signature =
                     mac.doFinal((id + "." + now + "." + body).getBytes(StandardCharsets.UTF_8));
-            connection.setRequestProperty(
-                    "webhook-signature", "v1," + Base64.getEncoder().encodeToString(signature));
+            request =
+                    request.withHeader(
+                            "webhook-signature",
+                            "v1," + Base64.getEncoder().encodeToString(signature));
         }
-        try {
-            connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-            return WebhookResult.of(
-                    connection.getResponseCode(),
-                    connection.getHeaderField("Retry-After"),
-                    Instant.now());
-        } finally {
-            connection.disconnect();
-        }
+        WebResponse response = client.send(request, TIMEOUT);
+        return WebhookResult.of(
+                response.status(), response.headers().get("retry-after"), Instant.now());
     }
 
     static String body(Webhook.Format format, String scope, ClusterEvent event) {

@@ -94,9 +94,8 @@ class DeliveriesTest {
                         "https://" + address + "/private",
                         Map.of("https_proxy", "http://me:hidden@" + address));
 
-        assertThat(answer("407 Login\r\nProxy-Authenticate: Basic realm=\"proxy\""))
-                .contains("CONNECT " + address + " HTTP/1.1");
         assertThat(answer("400 Bad Request"))
+                .contains("CONNECT " + address + " HTTP/1.1")
                 .anyMatch("Proxy-Authorization: Basic bWU6aGlkZGVu"::equalsIgnoreCase);
         assertThat(result.join().kind()).isEqualTo(WebhookResult.Kind.UNAVAILABLE);
         assertThat(result.join().detail()).contains("proxy").doesNotContain("hidden", "private");

@@ -1,0 +1,202 @@
+package io.tamada.platform.http;
+
+import io.tamada.core.net.HostPort;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/// Connects to a server, directly or through a proxy, and sends requests before one deadline.
+/// Another thread can abort the transfer.
+final class HttpTransfer {
+
+    static final String TIMED_OUT = "no answer in time";
+
+    private static final Pattern URL =
+            Pattern.compile("(?is)http(?<secure>s)?://[^/?#]*(?<target>[^#]*).*");
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+    private static final int OK = 200;
+
+    private final WebClient client;
+    private final long deadlineNanos;
+    private @Nullable Socket socket;
+    private boolean aborted;
+    private boolean sent;
+
+    /// @param deadlineNanos an instant of `System.nanoTime`.
+    HttpTransfer(WebClient client, long deadlineNanos) {
+        this.client = client;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /// Sends one request on a new connection. See [WebClient#send] for the exceptions.
+    WebResponse execute(WebRequest request) throws IOException {
+        Matcher url = URL.matcher(request.url());
+        boolean valid = url.matches();
+        boolean secure = valid && url.group("secure") != null;
+        int defaultPort = secure ? HTTPS_PORT : HTTP_PORT;
+        HostPort server = valid ? HostPort.ofUrl(request.url(), defaultPort) : null;
+        if (server == null) {
+            throw new ConnectException("its URL cannot be used");
+        }
+        String target = url.group("target").replaceAll("[\\s\\p{Cntrl}]", "");
+        if (!target.startsWith("/")) {
+            target = "/" + target;
+        }
+        String host = server.host().contains(":") ? "[" + server.host() + "]" : server.host();
+        String authority = server.port() == defaultPort ? host : host + ":" + server.port();
+        WebRequest addressed =
+                request.withHeader("Host", authority).withHeader("Connection", "close");
+        WebProxy proxy = client.proxy();
+        try (Socket plain = new Socket()) {
+            connect(plain, proxy == null ? server : proxy.address());
+            if (secure) {
+                if (proxy != null) {
+                    openTunnel(plain, proxy, host + ":" + server.port());
+                }
+                try (Socket secured = startTls(plain, server)) {
+                    return exchange(secured, addressed, target, client.bodyLimitBytes());
+                }
+            }
+            return proxy == null
+                    ? exchange(plain, addressed, target, client.bodyLimitBytes())
+                    : exchange(
+                            plain,
+                            addressed.withHeader("Proxy-Authorization", proxy.authorization()),
+                            "http://" + authority + target,
+                            client.bodyLimitBytes());
+        } catch (SocketTimeoutException _) {
+            throw timeout();
+        }
+    }
+
+    /// Closes the connection, and prevents a later one.
+    ///
+    /// @return the exception that describes a timeout at this stage of the transfer.
+    synchronized IOException abort() {
+        aborted = true;
+        try {
+            if (socket != null) {
+                socket.close();
+            }
+        } catch (IOException _) {
+            // The connection is abandoned in any case.
+        }
+        return timeout();
+    }
+
+    private synchronized IOException timeout() {
+        var timeout = new SocketTimeoutException(TIMED_OUT);
+        return sent ? timeout : connectFailure(timeout);
+    }
+
+    private void connect(Socket plain, HostPort address) throws IOException {
+        try {
+            var resolved = new InetSocketAddress(address.host(), address.port());
+            plain.connect(resolved, connectMillis());
+            plain.setTcpNoDelay(true);
+            register(plain);
+        } catch (UnknownHostException _) {
+            throw new UnknownHostException("unknown host " + address.host());
+        } catch (IOException failure) {
+            throw connectFailure(failure);
+        }
+    }
+
+    private synchronized void register(Socket connected) throws SocketTimeoutException {
+        if (aborted) {
+            throw new SocketTimeoutException(TIMED_OUT);
+        }
+        socket = connected;
+    }
+
+    private synchronized void beginSending() throws SocketTimeoutException {
+        if (aborted) {
+            throw new SocketTimeoutException(TIMED_OUT);
+        }
+        sent = true;
+    }
+
+    private static ConnectException connectFailure(IOException cause) {
+        var failure =
+                new ConnectException(
+                        cause instanceof SocketTimeoutException ? TIMED_OUT : cause.getMessage());
+        failure.initCause(cause);
+        return failure;
+    }
+
+    private void openTunnel(Socket plain, WebProxy proxy, String authority) throws IOException {
+        WebRequest request =
+                WebRequest.of("CONNECT", authority, null)
+                        .withHeader("Host", authority)
+                        .withHeader("Proxy-Authorization", proxy.authorization());
+        int status = exchange(plain, request, authority, WebClient.IGNORE_BODY).status();
+        if (status != OK) {
+            throw new ConnectException("the proxy refused the tunnel with HTTP status " + status);
+        }
+    }
+
+    private Socket startTls(Socket plain, HostPort server) throws IOException {
+        SSLContext tls = client.tls();
+        try {
+            tls = tls == null ? SSLContext.getDefault() : tls;
+        } catch (NoSuchAlgorithmException unusable) {
+            throw new IOException("TLS cannot be used: " + unusable.getMessage(), unusable);
+        }
+        plain.setSoTimeout(connectMillis());
+        var secured =
+                (SSLSocket)
+                        tls.getSocketFactory()
+                                .createSocket(plain, server.host(), server.port(), true);
+        if (client.verifiesHostName()) {
+            SSLParameters parameters = secured.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            secured.setSSLParameters(parameters);
+        }
+        secured.startHandshake();
+        return secured;
+    }
+
+    private WebResponse exchange(Socket connected, WebRequest request, String target, int limit)
+            throws IOException {
+        try (HttpMessageCodec codec = new HttpMessageCodec(limit)) {
+            beginSending();
+            connected.getOutputStream().write(codec.encode(request, target));
+            byte[] buffer = new byte[8192];
+            WebResponse response = null;
+            while (response == null) {
+                // The timeout shrinks with every read, so a server that trickles gains no time.
+                connected.setSoTimeout(remainingMillis());
+                int count = connected.getInputStream().read(buffer);
+                response = count < 0 ? codec.endOfInput() : codec.decode(buffer, count);
+            }
+            return response;
+        }
+    }
+
+    private int connectMillis() throws SocketTimeoutException {
+        Duration limit = client.connectTimeout();
+        int remaining = remainingMillis();
+        return limit == null ? remaining : (int) Math.min(remaining, limit.toMillis());
+    }
+
+    private int remainingMillis() throws SocketTimeoutException {
+        long remaining = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        if (remaining <= 0) {
+            throw new SocketTimeoutException(TIMED_OUT);
+        }
+        return (int) Math.min(remaining, Integer.MAX_VALUE);
+    }
+}
