@@ -33,10 +33,9 @@
       <artifactId>micronaut-inject</artifactId>
     </dependency>
     <dependency>
-      <!-- The HTTP server's router names its classes when a route is run; no mapper is made. -->
+      <!-- The HTTP server needs its classes. JsonBodyHandler replaces its handlers and its mapper. -->
       <groupId>io.micronaut</groupId>
       <artifactId>micronaut-json-core</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -17,7 +17,7 @@ import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestServer;
-import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.control.PageRequests;
 import io.tamada.rest.control.StartCheck;
 import io.tamada.rest.http.FailsafeApi;
@@ -51,20 +51,17 @@ final class AgentApi {
                         shared.deadline,
                         shared.clock,
                         facts(shared, journal, monitoring, poolers));
-        if (node != null) {
-            reads.ofNode(node.greetings(), node::membership);
-        }
-        return new RestServer(
-                shared::rest,
-                reads,
-                new FailsafeApi(
+        RestServer server =
+                new RestServer(
                         shared::rest,
-                        shared.consent,
-                        shared.probe,
-                        shared.clock,
-                        shared.waker::wake),
-                new ControlApi(
-                        new ControlApi.Ports(
+                        reads,
+                        new FailsafeApi(
+                                shared::rest,
+                                shared.consent,
+                                shared.probe,
+                                shared.clock,
+                                shared.waker::wake),
+                        new ControlPorts(
                                 shared::rest,
                                 shared.snapshots,
                                 control,
@@ -85,7 +82,13 @@ final class AgentApi {
                                 author -> {
                                     features.publish(new AgentEvent.CommandReceived(author));
                                     monitoring.events().commanded(author);
-                                })));
+                                }));
+        server.provide(features);
+        if (node != null) {
+            reads.ofNode(node::membership);
+            server.provide(node.greetings());
+        }
+        return server;
     }
 
     private static AgentFacts facts(

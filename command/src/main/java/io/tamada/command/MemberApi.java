@@ -13,8 +13,8 @@ import io.tamada.platform.http.WebResponse;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.api.Caller;
 import io.tamada.rest.control.Body;
-import io.tamada.rest.control.ControlApi;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -183,7 +183,7 @@ public final class MemberApi {
         WebRequest request =
                 WebRequest.of(method, url, method.equals("GET") ? null : body)
                         .withHeader("Content-Type", "application/json")
-                        .withHeader(ControlApi.OPERATOR_HEADER, Operator.name())
+                        .withHeader(Caller.OPERATOR_HEADER, Operator.name())
                         .withHeader("Authorization", authorization);
         try {
             WebResponse response = client.send(request, within);

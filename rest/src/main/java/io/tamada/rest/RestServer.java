@@ -1,12 +1,14 @@
 package io.tamada.rest;
 
 import io.tamada.platform.tls.TlsFileException;
-import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.http.ConnectionLimits;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.HttpServer;
 import io.tamada.rest.http.ReadApi;
 import java.net.BindException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,7 @@ public final class RestServer {
     private final Supplier<RestSettings> settings;
     private final ConnectionLimits limits;
     private final ReadApi api;
-    private final FailsafeApi failsafe;
-    private final ControlApi control;
+    private final List<Object> services = new ArrayList<>();
     private @Nullable HttpServer server;
 
     /// @param settings as they are now; a reload may change some.
@@ -36,7 +37,7 @@ public final class RestServer {
             Supplier<RestSettings> settings,
             ReadApi api,
             FailsafeApi failsafe,
-            ControlApi control) {
+            ControlPorts control) {
         this(
                 settings,
                 (settings.get().tls() == null ? ConnectionLimits.PLAIN : ConnectionLimits.TLS)
@@ -51,12 +52,21 @@ public final class RestServer {
             ConnectionLimits limits,
             ReadApi api,
             FailsafeApi failsafe,
-            ControlApi control) {
+            ControlPorts control) {
         this.settings = settings;
         this.limits = limits;
         this.api = api;
-        this.failsafe = failsafe;
-        this.control = control;
+        services.add(failsafe);
+        services.add(control);
+    }
+
+    /// Offers an object to the controllers of all modules, which declare its class or one of its
+    /// interfaces as a parameter of their constructors. Call this before the server is started.
+    public synchronized void provide(Object service) {
+        if (server != null) {
+            throw new IllegalStateException("the API server was started already");
+        }
+        services.add(service);
     }
 
     /// Binds the listen addresses and begins to answer.
@@ -75,7 +85,7 @@ public final class RestServer {
         }
         HttpServer starting;
         try {
-            starting = HttpServer.of(settings, limits, api, failsafe, control, sharesPort);
+            starting = HttpServer.of(settings, limits, api, services, sharesPort);
         } catch (TlsFileException unusable) {
             return new Started.Refused("restapi: " + unusable.getMessage());
         }

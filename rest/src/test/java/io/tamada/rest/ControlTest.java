@@ -15,7 +15,7 @@ import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.api.Caller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -296,7 +296,7 @@ class ControlTest {
                                         "POST",
                                         "/switchover",
                                         "{\"leader\":\"node-a\",\"candidate\":\"node-b\"}",
-                                        ControlApi.OPERATOR_HEADER + ": alice")
+                                        Caller.OPERATOR_HEADER + ": alice")
                                 .body())
                 .contains("synchronous standby (currently: none)", "To make node-b one");
         assertReply(
@@ -370,11 +370,7 @@ class ControlTest {
     void whoChangesTheConfigurationIsRemembered() throws IOException {
         command("PATCH", "/config", "{\"ttl\":20}");
         Wire.command(
-                port,
-                "PUT",
-                "/config",
-                "{\"ttl\":21}",
-                ControlApi.OPERATOR_HEADER + ": alice@ops1");
+                port, "PUT", "/config", "{\"ttl\":21}", Caller.OPERATOR_HEADER + ": alice@ops1");
         assertThat(world.store.authors)
                 .extracting(author -> author.how() + " by " + author.by())
                 .containsExactly(

@@ -36,7 +36,7 @@ class GivenUpCommandsTest {
 
     /// From here the server reads nothing until it may go on.
     private Wire stall() throws Exception {
-        world.whenEventsAreRead =
+        world.whenHealthIsChecked =
                 () -> {
                     stalled.countDown();
                     try {
@@ -46,7 +46,7 @@ class GivenUpCommandsTest {
                     }
                 };
         Wire stalling = new Wire(port);
-        stalling.send("GET /events HTTP/1.1\r\nHost: x\r\n\r\n");
+        stalling.send("GET /health HTTP/1.1\r\nHost: x\r\n\r\n");
         assertThat(stalled.await(20, TimeUnit.SECONDS)).isTrue();
         return stalling;
     }

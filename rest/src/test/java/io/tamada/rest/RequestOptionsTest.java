@@ -11,7 +11,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Timeline;
-import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.api.Caller;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,7 @@ class RequestOptionsTest {
         world.peerReports = List.of(new PeerReport.Unreachable(B, "<refused>"));
 
         assertThat(post("/failover", TO_B).body()).isEqualTo(NO_CANDIDATES);
-        assertThat(post("/failover", TO_B, ControlApi.OPERATOR_HEADER + ": alice").body())
+        assertThat(post("/failover", TO_B, Caller.OPERATOR_HEADER + ": alice").body())
                 .isEqualTo(NO_CANDIDATES + "\nnode-b cannot be asked (?refused?).");
     }
 

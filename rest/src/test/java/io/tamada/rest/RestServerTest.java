@@ -296,6 +296,33 @@ class RestServerTest {
         assertThat(reply.head().contains("\r\nallow: ")).isEqualTo(status == 405);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "POST, /config, 'get, head, options, patch, put'",
+        "GET, /switchover, 'post, delete'",
+        "PUT, /pooler, 'get, head, options, post'",
+        "POST, /replica, 'get, head, options'"
+    })
+    void aPathNamesItsMethods(String method, String path, String allowed) throws IOException {
+        assertThat(Wire.once(port, method, path).head()).contains("\r\nallow: " + allowed + "\r\n");
+    }
+
+    @Test
+    void pipelinedRequestsWaitForTheControllerBeforeThem() throws IOException {
+        try (Wire wire = new Wire(port)) {
+            String host = " HTTP/1.1\r\nHost: x\r\n\r\n";
+            wire.send(
+                    ("GET /config" + host + "GET /replica" + host + "HEAD /cluster" + host)
+                            .repeat(50));
+            for (int i = 0; i < 50; i++) {
+                assertThat(wire.reply("GET").body()).startsWith("{\"ttl\":30");
+                assertThat(wire.reply("GET").status()).isEqualTo(503);
+                assertThat(wire.reply("HEAD").status()).isEqualTo(200);
+            }
+            assertThat(wire.request("GET", "/history").status()).isEqualTo(200);
+        }
+    }
+
     @Test
     void aCommandWithABodyOfAnyTypeGetsItsAnswer() throws IOException {
         try (Wire wire = new Wire(port)) {

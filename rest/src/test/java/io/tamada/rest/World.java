@@ -46,7 +46,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.rest.control.ConfigCheck;
-import io.tamada.rest.control.ControlApi;
+import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.control.PageRequests;
 import io.tamada.rest.control.RestartSchedule;
 import io.tamada.rest.control.StartCheck;
@@ -356,8 +356,8 @@ public final class World implements TimeSource {
     /// What the journal of this node holds.
     public final List<String> events = new ArrayList<>();
 
-    /// Called on the event loop of the server when the journal is read.
-    public Runnable whenEventsAreRead = () -> {};
+    /// Called on the event loop of the server during a health check.
+    public Runnable whenHealthIsChecked = () -> {};
 
     /// What the store says of who has led.
     public List<LeaderTerm> terms = List.of();
@@ -371,40 +371,38 @@ public final class World implements TimeSource {
     /// What the trial start finds.
     public volatile Callable<List<String>> trialStart = List::of;
 
-    public ControlApi control() {
+    public ControlPorts control() {
         TimeSource real = () -> new Monotonic(System.nanoTime());
-        return new ControlApi(
-                new ControlApi.Ports(
-                        this::settings,
-                        snapshots,
-                        store,
-                        (members, timeout) -> {
-                            askedMembers.addAll(members);
-                            List<PeerReport> first = firstPeerReports;
-                            firstPeerReports = null;
-                            return first == null ? peerReports : first;
-                        },
-                        orders,
-                        new ConfigCheck() {
-                            @Override
-                            public List<String> mistakes(String json) {
-                                return check.mistakes(json);
-                            }
+        return new ControlPorts(
+                this::settings,
+                snapshots,
+                store,
+                (members, timeout) -> {
+                    askedMembers.addAll(members);
+                    List<PeerReport> first = firstPeerReports;
+                    firstPeerReports = null;
+                    return first == null ? peerReports : first;
+                },
+                orders,
+                new ConfigCheck() {
+                    @Override
+                    public List<String> mistakes(String json) {
+                        return check.mistakes(json);
+                    }
 
-                            @Override
-                            public List<String> newUnknownKeys(
-                                    @Nullable String before, String after) {
-                                return unknownKeys;
-                            }
-                        },
-                        new StartCheck(() -> trialStart.call()),
-                        real,
-                        () -> wakes++,
-                        () -> reloads++,
-                        restarts,
-                        new PageRequests(snapshots, new WebQuestions(), () -> "{\"agent_log\":[]}"),
-                        new NoPoolers(),
-                        _ -> {}));
+                    @Override
+                    public List<String> newUnknownKeys(@Nullable String before, String after) {
+                        return unknownKeys;
+                    }
+                },
+                new StartCheck(() -> trialStart.call()),
+                real,
+                () -> wakes++,
+                () -> reloads++,
+                restarts,
+                new PageRequests(snapshots, new WebQuestions(), () -> "{\"agent_log\":[]}"),
+                new NoPoolers(),
+                _ -> {});
     }
 
     public ReadApi api() {
@@ -415,13 +413,13 @@ public final class World implements TimeSource {
                 deadline,
                 this,
                 new AgentFacts(
-                        () -> 1_767_323_045L,
-                        () -> 0,
-                        () -> 0,
-                        most -> {
-                            whenEventsAreRead.run();
-                            return events.subList(Math.max(0, events.size() - most), events.size());
+                        () -> {
+                            whenHealthIsChecked.run();
+                            return 1_767_323_045L;
                         },
+                        () -> 0,
+                        () -> 0,
+                        most -> events.subList(Math.max(0, events.size() - most), events.size()),
                         new AgentFacts.Why(
                                 () -> Instant.parse("2026-01-02T03:04:05Z"),
                                 () -> Instant.parse("2026-01-02T03:00:00Z"),

@@ -1,65 +1,87 @@
 package io.tamada.rest.control;
 
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.member.Member;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.RestTls;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who may change something over the API: what is configured, in Patroni's order (address,
-/// certificate, password). Where nothing is, this machine and the members themselves; Patroni lets
-/// everybody.
+/// Decides who may send a command. The configured checks apply in Patroni's order: address,
+/// certificate, password. If none is configured, only this machine and the members are accepted,
+/// whereas Patroni accepts everyone.
 public final class Admission {
 
     /// @param certified whether the client has shown a certificate that we trust.
     /// @param authorization the header; null when there is none.
-    record Visitor(InetAddress address, boolean certified, @Nullable String authorization) {}
+    public record Visitor(InetAddress address, boolean certified, @Nullable String authorization) {}
 
-    sealed interface Verdict {
+    public sealed interface Verdict {
 
-        record Admitted(Caller caller) implements Verdict {}
+        record Admitted(boolean authenticated) implements Verdict {}
 
-        record Refused(Reply reply) implements Verdict {}
+        /// @param code the code of the problem document.
+        record Refused(String code, Reply reply) implements Verdict {}
     }
 
     private final Supplier<RestSettings> settings;
-    private final Supplier<Collection<String>> memberUrls;
+    private final SnapshotBoard snapshots;
     private final MemberAddresses addresses = new MemberAddresses();
 
-    /// @param memberUrls API URLs of the members that are known.
-    Admission(Supplier<RestSettings> settings, Supplier<Collection<String>> memberUrls) {
+    public Admission(Supplier<RestSettings> settings, SnapshotBoard snapshots) {
         this.settings = settings;
-        this.memberUrls = memberUrls;
+        this.snapshots = snapshots;
     }
 
-    Verdict judge(Visitor visitor) {
+    /// Returns why a request that a web page has sent must be refused, or null if it may proceed.
+    public @Nullable String refusal(RequestOrigin origin) {
+        return origin.refusal(settings.get(), memberUrls());
+    }
+
+    /// @param requiresCredentials whether a trusted address alone is insufficient.
+    public Verdict judge(Visitor visitor, boolean requiresCredentials) {
         RestSettings now = settings.get();
         RestSettings.Login login = now.login();
         RestTls tls = now.tls();
         boolean wantsCertificate = tls != null && tls.verifyClient() != RestTls.VerifyClient.NONE;
         boolean listed = !now.allowlist().isEmpty() || now.allowlistIncludesMembers();
         if (listed && !isListed(now, visitor.address())) {
-            return new Verdict.Refused(Reply.sentence(403, "Access is denied"));
+            return new Verdict.Refused(
+                    "address_not_allowed", Reply.sentence(403, "Access is denied"));
         }
         if (wantsCertificate && !visitor.certified()) {
-            return new Verdict.Refused(Reply.sentence(403, "client certificate required"));
+            return new Verdict.Refused(
+                    "certificate_required", Reply.sentence(403, "client certificate required"));
         }
         if (login != null) {
             String why = whyUnknown(login, visitor.authorization());
             if (why != null) {
                 Reply refusal = Reply.sentence(401, why);
                 refusal.headers().put("WWW-Authenticate", "Basic realm=\"Patroni\"");
-                return new Verdict.Refused(refusal);
+                return new Verdict.Refused("unauthenticated", refusal);
             }
         }
         if (login != null || wantsCertificate) {
-            return new Verdict.Admitted(Caller.AUTHENTICATED);
+            return new Verdict.Admitted(true);
+        }
+        if (requiresCredentials) {
+            return new Verdict.Refused(
+                    "authentication_not_configured",
+                    Reply.sentence(
+                            403,
+                            "This endpoint requires a password or a client certificate, and this member has"
+                                    + " neither configured. Set restapi.authentication or restapi.verify_client."));
         }
         if (!listed && !isNear(visitor.address())) {
             return new Verdict.Refused(
+                    "address_not_allowed",
                     Reply.sentence(
                             403,
                             visitor.address().getHostAddress()
@@ -67,16 +89,22 @@ public final class Admission {
                                     + " machine and the members may; configure"
                                     + " restapi.authentication, or restapi.allowlist"));
         }
-        return new Verdict.Admitted(Caller.BY_ADDRESS);
+        return new Verdict.Admitted(false);
+    }
+
+    private Collection<String> memberUrls() {
+        Snapshot now = snapshots.latest();
+        ClusterView view = now == null ? null : now.view();
+        return view == null ? List.of() : view.members().stream().map(Member::apiUrl).toList();
     }
 
     private boolean isNear(InetAddress address) {
-        return address.isLoopbackAddress() || addresses.include(memberUrls.get(), address);
+        return address.isLoopbackAddress() || addresses.include(memberUrls(), address);
     }
 
     private boolean isListed(RestSettings now, InetAddress address) {
         return Networks.include(now.allowlist(), address)
-                || (now.allowlistIncludesMembers() && addresses.include(memberUrls.get(), address));
+                || (now.allowlistIncludesMembers() && addresses.include(memberUrls(), address));
     }
 
     /// Null when the header shows the user and the password.

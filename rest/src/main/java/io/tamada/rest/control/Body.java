@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.TruthValue;
+import io.tamada.rest.api.ApiJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,22 +19,6 @@ public final class Body {
     /// Decimals stay as they were written, so that a configuration reads back as it was sent.
     private static final JsonMapper JSON =
             JsonMapper.builder()
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                    .build();
-
-    /// A configuration has five levels or six.
-    static final int DEEPEST = 50;
-
-    private static final JsonMapper SENT =
-            JsonMapper.builder(
-                            JsonFactory.builder()
-                                    .streamReadConstraints(
-                                            StreamReadConstraints.builder()
-                                                    .maxNestingDepth(DEEPEST)
-                                                    .build())
-                                    .build())
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
@@ -52,14 +36,14 @@ public final class Body {
 
     static Sent sent(String text) {
         try {
-            if (SENT.readTree(text) instanceof ObjectNode object) {
+            if (ApiJson.MAPPER.readTree(text) instanceof ObjectNode object) {
                 return new Sent.Parsed(object);
             }
         } catch (StreamConstraintsException beyond) {
             return new Sent.Unusable(
                     "the body is nested more than %d levels deep, or has a name of more than %d characters or a number of more than %d"
                             .formatted(
-                                    DEEPEST,
+                                    ApiJson.MAX_DEPTH,
                                     StreamReadConstraints.DEFAULT_MAX_NAME_LEN,
                                     StreamReadConstraints.DEFAULT_MAX_NUM_LEN));
         } catch (JsonProcessingException | IllegalArgumentException notJson) {

@@ -10,6 +10,7 @@ import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.ControlStore.StoredConfig;
+import io.tamada.rest.api.Caller;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,8 @@ final class ConfigRequests {
         this.waits = waits;
     }
 
-    Reply patch(ObjectNode patch, Caller caller, Author author) {
+    Reply patch(ObjectNode patch, Caller caller) {
+        Author author = caller.author();
         if (!(store.read(STORE_WITHIN) instanceof Sight.Seen(_, StoredConfig stored))) {
             return Reply.sentence(503, "the configuration cannot be read from the store");
         }
@@ -79,7 +81,8 @@ final class ConfigRequests {
         };
     }
 
-    Reply put(ObjectNode config, Caller caller, Author author) {
+    Reply put(ObjectNode config, Caller caller) {
+        Author author = caller.author();
         String before =
                 store.read(STORE_WITHIN) instanceof Sight.Seen(_, StoredConfig stored)
                                 && stored != null
@@ -142,7 +145,7 @@ final class ConfigRequests {
     private @Nullable Reply whyRefused(@Nullable String before, ObjectNode after, Caller caller) {
         SortedSet<String> commands =
                 ConfigPatch.changedCommands(before == null ? null : Body.parse(before), after);
-        if (commands.isEmpty() || caller == Caller.AUTHENTICATED) {
+        if (commands.isEmpty() || caller.authenticated()) {
             return null;
         }
         // A mistyped key of `postgresql` looks like a way to make replicas that somebody may name.

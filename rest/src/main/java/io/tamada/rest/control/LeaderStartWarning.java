@@ -4,6 +4,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.WebQuestions;
+import io.tamada.rest.api.Caller;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +21,14 @@ record LeaderStartWarning(SnapshotBoard snapshots, StartCheck local, WebQuestion
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /// Checks the leader, runs the switchover, and appends the warning to the reply.
-    Reply around(ControlApi.Request request, Supplier<Reply> switchover) {
+    Reply around(Caller caller, Supplier<Reply> switchover) {
         Snapshot now = snapshots.latest();
         Member leader = now == null || now.view() == null ? null : now.view().leaderMember();
         if (now == null || leader == null) {
             return switchover.get();
         }
         boolean isLocal = now.self() != null && now.self().name().equals(leader.name());
-        StartCheck.Result result = isLocal ? local.run(TIMEOUT) : ask(leader, request);
+        StartCheck.Result result = isLocal ? local.run(TIMEOUT) : ask(leader, caller);
         Reply reply = switchover.get();
         if (result == null || !result.fails() || reply.status() / 100 == 4) {
             return reply;
@@ -39,13 +40,13 @@ record LeaderStartWarning(SnapshotBoard snapshots, StartCheck local, WebQuestion
         return reply.followedBy("\nWarning: " + warning);
     }
 
-    private StartCheck.@Nullable Result ask(Member leader, ControlApi.Request request) {
+    private StartCheck.@Nullable Result ask(Member leader, Caller caller) {
         return leader.isTamada()
                         && members.post(
                                         leader.apiUrl(),
                                         StartCheck.PATH,
-                                        request.authorization(),
-                                        request.author().by(),
+                                        caller.authorization(),
+                                        caller.actor(),
                                         TIMEOUT)
                                 instanceof WebQuestions.Outcome.Said(_, String body)
                 ? StartCheck.Result.parse(body)

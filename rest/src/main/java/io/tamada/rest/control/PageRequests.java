@@ -5,6 +5,7 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.WebQuestions;
+import io.tamada.rest.api.Caller;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
@@ -28,7 +29,7 @@ public record PageRequests(
                     "/ui/inspect",
                     Duration.ofSeconds(15));
 
-    Reply forward(ControlApi.Request request, ObjectNode body) {
+    Reply forward(Caller caller, ObjectNode body) {
         String path = body.path("path").asText();
         Duration patience = FORWARDED.get(path);
         if (patience == null) {
@@ -44,7 +45,7 @@ public record PageRequests(
             return Reply.sentence(404, "there is no such member");
         }
         return switch (members.post(
-                member.apiUrl(), path, request.authorization(), request.author().by(), patience)) {
+                member.apiUrl(), path, caller.authorization(), caller.actor(), patience)) {
             case WebQuestions.Outcome.Said(int status, String text) -> Reply.sentence(status, text);
             case WebQuestions.Outcome.Nothing(String reason) ->
                     Reply.sentence(502, "the member does not answer: " + reason);

@@ -1,5 +1,8 @@
 package io.tamada.rest.control;
 
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MutableHttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -27,16 +30,21 @@ public record Reply(int status, Form form, String text, SequencedMap<String, Str
         }
     }
 
-    static Reply sentence(int status, String text) {
+    public static Reply sentence(int status, String text) {
         return new Reply(status, Form.SENTENCE, text, new LinkedHashMap<>());
     }
 
-    static Reply json(int status, String text) {
+    public static Reply json(int status, String text) {
         return new Reply(status, Form.JSON, text, new LinkedHashMap<>());
     }
 
-    public byte[] body() {
-        return text.getBytes(StandardCharsets.UTF_8);
+    public HttpResponse<byte[]> toResponse() {
+        MutableHttpResponse<byte[]> response =
+                HttpResponse.status(HttpStatus.valueOf(status))
+                        .contentType(form.contentType())
+                        .body(text.getBytes(StandardCharsets.UTF_8));
+        headers.forEach(response::header);
+        return response;
     }
 
     /// For names and reasons from elsewhere: a sentence is served as HTML, as in Patroni.

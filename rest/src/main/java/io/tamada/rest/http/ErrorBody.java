@@ -1,18 +1,23 @@
 package io.tamada.rest.http;
 
-import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MutableHttpResponse;
 import io.micronaut.http.server.exceptions.response.ErrorContext;
-import io.micronaut.http.server.exceptions.response.JsonErrorResponseBodyProvider;
-import io.tamada.rest.document.SmallDocuments;
+import io.micronaut.http.server.exceptions.response.ErrorResponseProcessor;
 import jakarta.inject.Singleton;
 
-/// The body of what the HTTP server itself refuses, in the shape of our own refusals. Never an
-/// exception's text: it may hold what the caller sent.
+/// Provides the body of the errors that do not reach [ErrorController], such as the 404 for a
+/// controller that returns null.
 @Singleton
-final class ErrorBody implements JsonErrorResponseBodyProvider<byte[]> {
+final class ErrorBody implements ErrorResponseProcessor<byte[]> {
 
     @Override
-    public byte[] body(ErrorContext context, HttpResponse<?> response) {
-        return SmallDocuments.error(response.reason());
+    public MutableHttpResponse<byte[]> processResponse(
+            ErrorContext context, MutableHttpResponse<?> response) {
+        String path = context.getRequest().getPath();
+        return (response.code() == HttpStatus.NOT_FOUND.getCode()
+                        ? Errors.notFound(path)
+                        : Errors.of(path, Errors.INTERNAL))
+                .toResponse();
     }
 }

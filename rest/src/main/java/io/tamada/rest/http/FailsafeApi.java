@@ -8,13 +8,11 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.control.Admission;
 import io.tamada.rest.control.MemberAddresses;
-import io.tamada.rest.control.Reply.Form;
+import io.tamada.rest.control.Reply;
 import io.tamada.rest.document.FailsafeDocument;
 import io.tamada.rest.document.SmallDocuments;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,40 +46,29 @@ public final class FailsafeApi {
         this.settings = settings;
     }
 
-    /// @param headers beside the usual ones.
-    record Reply(int status, Form form, String body, SequencedMap<String, String> headers) {
-
-        static Reply text(int status, String text) {
-            return new Reply(status, Form.SENTENCE, text, new LinkedHashMap<>());
-        }
-
-        static Reply error(int status, String sentence) {
-            return new Reply(
-                    status,
-                    Form.JSON,
-                    new String(SmallDocuments.error(sentence), StandardCharsets.UTF_8),
-                    new LinkedHashMap<>());
-        }
-    }
-
-    Reply post(InetAddress from, @Nullable String authorization, String body) {
+    /// Returns null if the client may call `POST /failsafe`.
+    @Nullable Reply refusal(InetAddress from, @Nullable String authorization) {
         RestSettings.Login login = settings.get().login();
         if (login != null) {
             if (Admission.whyUnknown(login, authorization) != null) {
-                Reply refused = Reply.error(401, "a user name and a password are asked for");
+                Reply refused = error(401, "a user name and a password are asked for");
                 refused.headers().put("WWW-Authenticate", "Basic realm=\"tamada\"");
                 return refused;
             }
         } else if (!addresses.include(board.terms().known().values(), from)) {
-            return Reply.error(
+            return error(
                     403,
                     from.getHostAddress()
                             + " is not the address of a member (restapi.connect_address); configure"
                             + " restapi.authentication where members ask from other addresses");
         }
+        return null;
+    }
+
+    Reply post(String body) {
         MemberName leader = FailsafeDocument.leaderOf(body);
         if (leader == null) {
-            return Reply.error(400, "the body is no JSON object with the leader's name");
+            return error(400, "the body is no JSON object with the leader's name");
         }
         if (board.terms().ttl() == null) {
             return disabled();
@@ -89,13 +76,13 @@ public final class FailsafeApi {
         ProbeBoard.Reading reading = probe.latest();
         ServerStatus status = reading == null ? null : reading.status();
         if (status != null && !status.inRecovery()) {
-            return Reply.text(500, LEADING);
+            return Reply.sentence(500, LEADING);
         }
         return switch (board.ask(leader, time.now())) {
             case FailsafeBoard.Reply.Accepted(var ttl) -> {
                 board.told(FailsafeDocument.slotsOf(body));
                 asked.run();
-                Reply accepted = Reply.text(200, FailsafeDocument.ACCEPTED);
+                Reply accepted = Reply.sentence(200, FailsafeDocument.ACCEPTED);
                 accepted.headers().put(FailsafeDocument.TTL_HEADER, Long.toString(ttl.toMillis()));
                 if (status != null) {
                     accepted.headers()
@@ -105,16 +92,21 @@ public final class FailsafeApi {
                 }
                 yield accepted;
             }
-            case FailsafeBoard.Reply.Leading() -> Reply.text(500, LEADING);
+            case FailsafeBoard.Reply.Leading() -> Reply.sentence(500, LEADING);
             case FailsafeBoard.Reply.OtherLeads(MemberName other) ->
-                    Reply.text(500, other + " is the leader");
+                    Reply.sentence(500, other + " is the leader");
             case FailsafeBoard.Reply.Disabled() -> disabled();
         };
     }
 
     private static final String LEADING = "Running as a leader";
 
+    private static Reply error(int status, String message) {
+        return Reply.json(
+                status, new String(SmallDocuments.error(message), StandardCharsets.UTF_8));
+    }
+
     private static Reply disabled() {
-        return Reply.error(502, "failsafe mode is disabled, or cannot be recorded");
+        return error(502, "failsafe mode is disabled, or cannot be recorded");
     }
 }

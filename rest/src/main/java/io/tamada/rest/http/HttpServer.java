@@ -5,7 +5,6 @@ import io.micronaut.runtime.server.EmbeddedServer;
 import io.netty.channel.Channel;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestSettings;
-import io.tamada.rest.control.ControlApi;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,21 +37,19 @@ public final class HttpServer implements AutoCloseable {
     /// A server that does not listen yet.
     ///
     /// @param live the settings as they are now; a reload may change some.
+    /// @param services the objects that controllers receive through their constructors.
     /// @throws TlsFileException when a certificate or key cannot be used.
     public static HttpServer of(
             Supplier<RestSettings> live,
             ConnectionLimits limits,
             ReadApi api,
-            FailsafeApi failsafe,
-            ControlApi control,
+            List<Object> services,
             boolean sharesPort)
             throws TlsFileException {
         RestSettings settings = live.get();
         ServerParts parts =
                 new ServerParts(
                         api,
-                        failsafe,
-                        control,
                         new Connections(limits),
                         live,
                         settings.tls() == null ? null : new ReloadingTls(settings.tls()),
@@ -67,7 +64,8 @@ public final class HttpServer implements AutoCloseable {
                         .enableDefaultPropertySources(false)
                         .banner(false)
                         .properties(properties(settings))
-                        .singletons(parts)
+                        .singletons(parts, api)
+                        .singletons(services.toArray())
                         .build();
         return new HttpServer(context, parts);
     }
@@ -107,6 +105,9 @@ public final class HttpServer implements AutoCloseable {
             }
         }
         properties.put("micronaut.server.http-version", "1.1");
+        // EndpointFilter selects the thread, and AccessCheck checks the origin.
+        properties.put("micronaut.server.thread-selection", "MANUAL");
+        properties.put("micronaut.server.cors.localhost-pass-through", true);
         properties.put("micronaut.server.max-request-size", MAXIMUM_REQUEST_BYTES);
         properties.put("micronaut.server.netty.max-header-size", MAXIMUM_HEADER_BYTES);
         properties.put(

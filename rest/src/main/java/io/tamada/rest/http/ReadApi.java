@@ -20,14 +20,9 @@ import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
-import io.tamada.rest.document.ClusterDocument;
 import io.tamada.rest.document.DocumentHeader;
-import io.tamada.rest.document.MembershipPart;
 import io.tamada.rest.document.MetricsDocument;
-import io.tamada.rest.document.SmallDocuments;
 import io.tamada.rest.document.StatusFacts;
-import io.tamada.rest.document.WhyDocument;
-import io.tamada.rest.greeting.GreetingApi;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.health.HealthFacts;
 import io.tamada.rest.health.HealthFacts.LeaseCover;
@@ -36,24 +31,15 @@ import io.tamada.rest.health.HealthRules;
 import io.tamada.rest.health.HealthVerdict;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The reading half of the API: GET, HEAD and OPTIONS. It looks at what others have hung up,
-/// calls nobody and takes no lock, so it may run on an event loop.
+/// Provides the state of the agent to health checks and controllers. It only reads what other
+/// threads have published and takes no lock, so it may run on the event loop.
 public final class ReadApi {
 
     /// How long one who needs a new reading waits for it: less than a member in a race does.
     private static final Duration DEMAND_LIMIT = Duration.ofSeconds(1);
-
-    private static final int USUAL_EVENTS = 100;
-    private static final int MOST_STREAMS = 32;
-
-    static final Answer NO_CURSOR = Answer.error(400, "after: expected the seq of an event, or 0");
-    static final Answer STREAM_HEAD = new Answer(200, Answer.ContentType.EVENTS, new byte[0], null);
-
-    final Semaphore streams = new Semaphore(MOST_STREAMS);
 
     private final DocumentHeader header;
     private final SnapshotBoard snapshots;
@@ -63,7 +49,6 @@ public final class ReadApi {
     private final AgentFacts agent;
     private final Monotonic startedAt;
     private final StatusBodies bodies = new StatusBodies();
-    private volatile @Nullable GreetingApi greetings;
     private volatile @Nullable Supplier<MembershipStatus> membership;
 
     public ReadApi(
@@ -88,44 +73,40 @@ public final class ReadApi {
         this.startedAt = time.now();
     }
 
-    /// Lets other nodes greet this one, and tells of who belongs together; called before the API is
-    /// started.
-    public void ofNode(GreetingApi desk, Supplier<MembershipStatus> status) {
-        greetings = desk;
+    /// Adds the membership of the managed etcd to `/cluster`.
+    public void ofNode(Supplier<MembershipStatus> status) {
         membership = status;
     }
 
-    /// The route behind a path here; null when there is none.
-    @Nullable Route route(String path) {
-        Route route = Route.of(path);
-        return route != null && route.read() instanceof Route.Greeting && greetings == null
-                ? null
-                : route;
+    /// Returns null unless this is a node with managed etcd.
+    public @Nullable MembershipStatus membership() {
+        Supplier<MembershipStatus> source = membership;
+        return source == null ? null : source.get();
     }
 
-    Answer answer(Route.Read read, Target target) {
-        return switch (read) {
-            case Route.Health(var check) -> health(check, target, moment().health());
-            case Route.Pooler(var access) -> {
+    public DocumentHeader header() {
+        return header;
+    }
+
+    public AgentFacts agent() {
+        return agent;
+    }
+
+    /// Returns null before the first cycle of the HA loop.
+    public @Nullable Snapshot snapshot() {
+        return snapshots.latest();
+    }
+
+    Answer health(HealthPath path, Target target) {
+        return switch (path) {
+            case HealthPath.OfServer(var check) -> health(check, target, moment().health());
+            case HealthPath.OfPooler(var access) -> {
                 PoolerApi.Health health = agent.poolers().health(access);
                 yield Answer.json(
                         health.takesClients() ? 200 : 503,
                         health.json().getBytes(StandardCharsets.UTF_8));
             }
-            case Route.Document(var kind) -> document(kind, target);
-            case Route.Greeting() -> greeting(target);
-            case Route.Page(var file) -> file.answer();
-            case Route.Stream() -> STREAM_HEAD;
         };
-    }
-
-    private Answer greeting(Target target) {
-        GreetingApi desk = greetings;
-        if (desk == null) {
-            return Answer.error(404, "there is nothing at " + target.path());
-        }
-        GreetingApi.Answer answer = desk.answer(target.query());
-        return Answer.json(answer.status(), answer.body().getBytes(StandardCharsets.UTF_8));
     }
 
     private Answer health(HealthCheck check, Target target, HealthFacts health) {
@@ -162,23 +143,23 @@ public final class ReadApi {
     /// Lets the server be asked anew.
     ///
     /// @return the moment from which on a reading is new enough.
-    Monotonic demandReading() {
+    public Monotonic demandReading() {
         Monotonic asked = time.now();
         probe.demand();
         return asked;
     }
 
-    boolean isReadSince(Monotonic moment) {
+    public boolean isReadSince(Monotonic moment) {
         Reading reading = probe.latest();
         return reading != null && !reading.askedAt().isBefore(moment);
     }
 
-    boolean isLate(Monotonic demanded) {
+    public boolean isLate(Monotonic demanded) {
         return demanded.until(time.now()).compareTo(DEMAND_LIMIT) >= 0;
     }
 
     /// The status document, which says nothing of PostgreSQL that was read before the moment.
-    Answer statusReadSince(Monotonic demanded) {
+    public Answer statusReadSince(Monotonic demanded) {
         HealthFacts health = moment().health();
         Reading reading = health.reading();
         if (reading != null && reading.askedAt().isBefore(demanded)) {
@@ -187,90 +168,22 @@ public final class ReadApi {
         return Answer.json(200, bodies.of(status(health), HealthVerdict.HEALTHY));
     }
 
-    private Answer document(Route.Kind kind, Target target) {
-        if (kind == Route.Kind.EVENTS) {
-            return target.names().contains("after")
-                    ? clusterEvents(EventCursor.parse(target.query().getOrDefault("after", "")))
-                    : events(target.query().get("limit"));
-        }
+    public Answer status() {
+        return Answer.json(200, bodies.of(status(moment().health()), HealthVerdict.HEALTHY));
+    }
+
+    public Answer metrics() {
         Moment moment = moment();
         HealthFacts health = moment.health();
-        return switch (kind) {
-            case STATUS -> Answer.json(200, bodies.of(status(health), HealthVerdict.HEALTHY));
-            case METRICS ->
-                    new Answer(
-                            200,
-                            Answer.ContentType.METRICS,
-                            MetricsDocument.of(
-                                    status(health), moment.term(), health.now(), monitoring()),
-                            null);
-            case CLUSTER, HISTORY, OVERVIEW -> stored(kind, health, 503);
-            case CONFIG, FAILSAFE -> stored(kind, health, 502);
-            case WHY ->
-                    health.snapshot() == null
-                            ? Answer.error(503, HealthVerdict.NO_CLUSTER_VIEW.sentence())
-                            : Answer.json(
-                                    200, WhyDocument.of(header, health.snapshot(), agent.why()));
-            case EVENTS -> throw new AssertionError(kind);
-        };
+        return new Answer(
+                200,
+                Answer.ContentType.METRICS,
+                MetricsDocument.of(status(health), moment.term(), health.now(), monitoring()),
+                null);
     }
 
-    Monitoring monitoring() {
+    public Monitoring monitoring() {
         return agent.monitoring();
-    }
-
-    private Answer clusterEvents(@Nullable EventCursor cursor) {
-        return cursor != null
-                ? Answer.json(
-                        200,
-                        SmallDocuments.events(
-                                cursor.advance(monitoring()).stream()
-                                        .map(Monitoring.Event::json)
-                                        .toList()))
-                : NO_CURSOR;
-    }
-
-    private Answer events(@Nullable String limit) {
-        if (limit != null && !limit.matches("[0-9]{1,6}")) {
-            return Answer.error(400, "limit: expected a number of events, such as 100");
-        }
-        int most = limit == null ? USUAL_EVENTS : Integer.parseInt(limit);
-        return Answer.json(200, SmallDocuments.events(agent.events().apply(most)));
-    }
-
-    /// The content of the store when it was last read.
-    private Answer stored(Route.Kind kind, HealthFacts health, int statusWithoutView) {
-        Snapshot snapshot = health.snapshot();
-        ClusterView view = health.view();
-        Supplier<MembershipStatus> source = membership;
-        MembershipStatus nodes = source == null ? null : source.get();
-        if (snapshot == null || view == null) {
-            String sentence = HealthVerdict.NO_CLUSTER_VIEW.sentence();
-            return kind == Route.Kind.CLUSTER && nodes != null
-                    ? Answer.json(statusWithoutView, MembershipPart.beginning(sentence, nodes))
-                    : Answer.error(statusWithoutView, sentence);
-        }
-        return switch (kind) {
-            case CLUSTER -> Answer.json(200, ClusterDocument.of(header, snapshot, view, nodes));
-            case OVERVIEW ->
-                    Answer.json(
-                            200,
-                            monitoring()
-                                    .overview(
-                                            snapshot,
-                                            ClusterDocument.of(header, snapshot, view, nodes))
-                                    .getBytes(StandardCharsets.UTF_8));
-            case HISTORY -> Answer.json(200, SmallDocuments.history(view.history()));
-            case FAILSAFE ->
-                    snapshot.config().failsafeMode()
-                            ? Answer.json(200, SmallDocuments.failsafe(view))
-                            : Answer.error(502, "failsafe mode is disabled");
-            case CONFIG ->
-                    view.config() == null
-                            ? Answer.error(502, "there is no configuration in the store")
-                            : Answer.json(200, SmallDocuments.config(view.config().json()));
-            case STATUS, METRICS, EVENTS, WHY -> throw new AssertionError(kind);
-        };
     }
 
     /// All that is known at one moment. The clock is read after the boards, so that nothing looks

@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -27,68 +28,62 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.RestSettings;
-import io.tamada.rest.RestTls;
+import io.tamada.rest.api.Problem;
 import io.tamada.rest.health.HealthCheck;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stands before the routes: answers everything that is read, at once and on the event loop,
-/// refuses what has no place, and lets commands through.
-///
-/// Load balancers ask for little else than health, so that path stays short: no route matching by
-/// reflection, no thread hand-over, no rendering.
-///
-/// Agents, ours and Patroni's, are kept waiting for a moment when they ask for the status:
-/// they compare positions in a race. With quorum commit one standby alone may have what was
-/// acknowledged a moment ago; the position of a second ago would let another one be promoted
-/// without it.
+/// Handles the requests of one connection, one at a time, before Micronaut sees them. It answers
+/// health checks on the event loop, because load balancers send little else. It enforces TLS and
+/// the limits on the size and duration of a request, and passes every other request on to the
+/// controllers once its body is complete.
 final class RequestGate extends ChannelDuplexHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestGate.class);
 
-    /// A read request has no business with a body; more than this ends the connection.
+    /// The body of a read request is ignored. A larger one closes the connection.
     private static final int IGNORED_BODY_LIMIT_BYTES = 64 * 1024;
 
-    /// How long a client that is refused while it still sends may take to read why: a connection
-    /// that is closed over unread bytes is reset, and the answer is lost.
-    private static final Duration READS_WHY = Duration.ofSeconds(2);
+    /// How long a client that is refused while it is sending has to read the error. Closing a
+    /// socket with unread bytes resets the connection, and the response would be lost.
+    private static final Duration LINGER_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Answer TOO_LARGE =
-            Answer.error(
-                    413,
-                    "the body is larger than %d bytes".formatted(HttpServer.MAXIMUM_REQUEST_BYTES));
+    private static final int POLL_INTERVAL_MILLIS = 2;
 
-    /// Tells the gate that the request it is reading takes too long.
+    private static final HealthPath PRIMARY = new HealthPath.OfServer(HealthCheck.PRIMARY);
+
+    /// The headers of these responses are known to be valid, and validation would double the cost.
+    private static final DefaultHttpHeadersFactory TRUSTED_HEADERS =
+            DefaultHttpHeadersFactory.headersFactory().withValidation(false);
+
+    /// The event that tells the gate that the client takes too long to send its request.
     record Late(Duration limit) {}
 
-    private static final Route.Read STATUS = new Route.Document(Route.Kind.STATUS);
-    private static final Route.Read PRIMARY = new Route.Health(HealthCheck.PRIMARY);
-    private static final int LOOK_AGAIN_MILLIS = 2;
+    /// A command whose body is still arriving.
+    private record IncompleteCommand(RoutedRequest request, ByteBuf body) {}
 
     private final ReadApi api;
     private final Supplier<RestSettings> settings;
     private final Connection connection;
 
-    /// The fate of the body of the request that is being read.
-    private enum Body {
-        PASSED_ON,
-        IGNORED
-    }
+    /// The messages of pipelined requests, which wait because responses must be sent in order.
+    private final Queue<Object> pipelined = new ArrayDeque<>();
 
-    private Body body = Body.IGNORED;
-    private long bodyBytes;
+    private @Nullable IncompleteCommand incomplete;
 
-    /// The command whose body is still coming in; null for none.
-    private @Nullable HttpRequest incomplete;
+    /// The request whose response is outstanding.
+    private @Nullable HttpRequest running;
 
-    private boolean commandRunning;
+    private long ignoredBytes;
     private boolean closing;
-    private boolean readsHeldBack;
+    private boolean readDeferred;
 
     RequestGate(ReadApi api, Supplier<RestSettings> settings, Connection connection) {
         this.api = api;
@@ -97,196 +92,152 @@ final class RequestGate extends ChannelDuplexHandler {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        if (closing) {
-            ReferenceCountUtil.release(message);
-            return;
-        }
-        if (message instanceof HttpRequest request) {
-            begin(context, request);
-        } else if (message instanceof HttpContent content) {
-            proceed(context, content);
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (!closing && (!pipelined.isEmpty() || mustWait(message))) {
+            pipelined.add(message);
         } else {
-            super.channelRead(context, message);
+            handle(context, message);
         }
     }
 
-    private void begin(ChannelHandlerContext context, HttpRequest request) throws Exception {
-        if (commandRunning) {
-            // Answers must leave in the order of the requests. Nobody who sends commands sends
-            // them without waiting for the answer.
-            ReferenceCountUtil.release(request);
-            closing = true;
-            var _ = context.close();
+    private boolean mustWait(Object message) {
+        return message instanceof HttpRequest
+                && running != null
+                && RoutedRequest.isRead(running.method());
+    }
+
+    private void handle(ChannelHandlerContext context, Object message) {
+        try {
+            if (!closing && message instanceof HttpRequest request) {
+                begin(context, request);
+            } else if (!closing && message instanceof HttpContent content) {
+                receive(context, content);
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    private void begin(ChannelHandlerContext context, HttpRequest request) {
+        if (running != null) {
+            // No client sends a request without waiting for the result of its command.
+            close(context);
             return;
         }
-        body = Body.IGNORED;
-        bodyBytes = 0;
+        ignoredBytes = 0;
         if (request.decoderResult().isFailure()) {
-            ReferenceCountUtil.release(request);
             closing = true;
-            send(context, request, malformed(request.decoderResult()));
+            respond(context, request, malformed(request.decoderResult()));
             return;
         }
         Target target = Target.parse(request.uri());
-        Route route = target == null ? null : api.route(target.path());
-        HttpMethod method = request.method();
-        if (target == null || route == null) {
+        if (target == null) {
             respond(
                     context,
                     request,
-                    target == null
-                            ? Answer.error(400, "the path or a parameter has a broken escape")
-                            : Answer.error(404, "there is nothing at " + target.path()));
-        } else if (!route.isHealthCheck(method.name()) && lacksTls(context)) {
-            respond(context, request, Answer.error(400, "all but health checks needs https here"));
-        } else if (isRead(method)) {
-            if (route.read() instanceof Route.Stream && method.equals(HttpMethod.GET)) {
-                stream(context, request, target);
-                return;
-            }
-            if (PRIMARY.equals(route.read())
-                    && context.channel().remoteAddress() instanceof InetSocketAddress proxy) {
-                api.monitoring()
-                        .checkedBy(
-                                proxy.getAddress(),
-                                request.headers().get("X-Haproxy-Server-State", ""));
-            }
-            if (STATUS.equals(route.read()) && isAgent(request)) {
-                Monotonic demanded = defer();
-                answerWhenReady(
-                        context,
-                        request,
-                        () ->
-                                api.isReadSince(demanded) || api.isLate(demanded)
-                                        ? api.statusReadSince(demanded)
-                                        : null);
-                return;
-            }
-            if (PRIMARY.equals(route.read())) {
-                answerPrimary(context, request, target);
-                return;
-            }
+                    Problem.of(
+                            400,
+                            "malformed_request",
+                            "the path or a parameter has a broken escape"));
+            return;
+        }
+        boolean isRead = RoutedRequest.isRead(request.method());
+        HealthPath health = HealthPath.of(target);
+        if (health != null && isRead) {
+            checkHealth(context, request, health, target);
+        } else if (settings.get().tls() != null
+                && context.pipeline().get(SslHandler.class) == null) {
             respond(
                     context,
                     request,
-                    route.read() == null
-                            ? Answer.notAllowed(route, method.name())
-                            : api.answer(route.read(), target));
+                    Problem.of(400, "tls_required", "all but health checks needs https here"));
+        } else if (!target.isRoutable()) {
+            respond(context, request, Errors.notFound(target.path()));
+        } else if (isRead) {
+            route(
+                    context,
+                    new RoutedRequest(request, target, context.channel()),
+                    Unpooled.EMPTY_BUFFER);
         } else if (HttpUtil.getContentLength(request, 0L) > HttpServer.MAXIMUM_REQUEST_BYTES) {
-            refuse(context, request, TOO_LARGE);
-            ReferenceCountUtil.release(request);
-        } else if (route.commands().contains(method.name())) {
-            body = Body.PASSED_ON;
-            commandRunning = true;
-            incomplete = request;
-            super.channelRead(context, request);
+            refuse(context, request, tooLarge());
         } else {
-            respond(context, request, Answer.notAllowed(route, method.name()));
+            incomplete =
+                    new IncompleteCommand(
+                            new RoutedRequest(request, target, context.channel()),
+                            Unpooled.buffer());
+            if (HttpUtil.is100ContinueExpected(request)) {
+                var _ =
+                        context.write(
+                                new DefaultFullHttpResponse(
+                                        HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            }
         }
     }
 
-    private void stream(ChannelHandlerContext context, HttpRequest request, Target target) {
-        String lastId = request.headers().get("Last-Event-ID", "");
-        EventCursor cursor =
-                EventCursor.parse(
-                        lastId.isBlank() ? target.query().getOrDefault("after", "") : lastId);
-        if (cursor == null) {
-            respond(context, request, ReadApi.NO_CURSOR);
-        } else if (!api.streams.tryAcquire()) {
-            respond(context, request, Answer.error(503, "too many streams are open"));
+    private void receive(ChannelHandlerContext context, HttpContent content) {
+        int length = content.content().readableBytes();
+        IncompleteCommand command = incomplete;
+        if (command == null) {
+            ignoredBytes += length;
+            if (ignoredBytes > IGNORED_BODY_LIMIT_BYTES) {
+                close(context);
+            }
+        } else if (content.decoderResult().isFailure()) {
+            refuse(context, command.request().head(), malformed(content.decoderResult()));
+        } else if (command.body().readableBytes() + length > HttpServer.MAXIMUM_REQUEST_BYTES) {
+            refuse(context, command.request().head(), tooLarge());
         } else {
-            closing = true;
-            connection.commanded();
-            new EventStream(context, api.monitoring(), cursor)
-                    .start(response(request, ReadApi.STREAM_HEAD).headers(), api.streams::release);
-            ReferenceCountUtil.release(request);
+            command.body().writeBytes(content.content());
+            if (content instanceof LastHttpContent) {
+                incomplete = null;
+                route(context, command.request(), command.body());
+            }
         }
     }
 
-    private boolean lacksTls(ChannelHandlerContext context) {
-        RestTls tls = settings.get().tls();
-        return tls != null && context.pipeline().get(SslHandler.class) == null;
-    }
-
-    private static boolean isAgent(HttpRequest request) {
-        String name = request.headers().get(HttpHeaderNames.USER_AGENT);
-        return name != null && (name.startsWith("Tamada/") || name.startsWith("Patroni/"));
-    }
-
-    /// Marks the request as one that is answered later, and has the server queried again.
-    ///
-    /// @return the moment from which a reading is new enough.
-    private Monotonic defer() {
-        commandRunning = true;
+    private void route(ChannelHandlerContext context, RoutedRequest request, ByteBuf body) {
+        running = request.head();
         connection.commanded();
-        return api.demandReading();
+        context.fireChannelRead(request.begin(body));
     }
 
-    private void answerPrimary(ChannelHandlerContext context, HttpRequest request, Target target) {
+    private void checkHealth(
+            ChannelHandlerContext context, HttpRequest request, HealthPath health, Target target) {
+        if (!PRIMARY.equals(health)) {
+            respond(context, request, api.health(health, target));
+            return;
+        }
+        if (context.channel().remoteAddress() instanceof InetSocketAddress proxy) {
+            api.monitoring()
+                    .checkedBy(
+                            proxy.getAddress(),
+                            request.headers().get("X-Haproxy-Server-State", ""));
+        }
         Answer settled = api.primaryIfSettled(target);
         if (settled != null) {
             respond(context, request, settled);
-            return;
+        } else {
+            running = request;
+            connection.commanded();
+            awaitPrimary(context, request, target, api.demandReading());
         }
-        Monotonic demanded = defer();
-        answerWhenReady(
-                context,
-                request,
-                () ->
-                        api.isLate(demanded)
-                                ? api.answer(PRIMARY, target)
-                                : api.primaryIfSettled(target));
     }
 
-    /// Polls until there is an answer, without blocking the event loop.
-    private void answerWhenReady(
-            ChannelHandlerContext context, HttpRequest request, Supplier<@Nullable Answer> poll) {
-        if (!context.channel().isActive()) {
-            ReferenceCountUtil.release(request);
-            return;
-        }
-        Answer answer = poll.get();
+    /// Polls until the answer to `/primary` is settled, without blocking the event loop.
+    private void awaitPrimary(
+            ChannelHandlerContext context, HttpRequest request, Target target, Monotonic demanded) {
+        Answer answer =
+                api.isLate(demanded) ? api.health(PRIMARY, target) : api.primaryIfSettled(target);
         if (answer != null) {
-            commandRunning = false;
             respond(context, request, answer);
-            context.flush();
-        } else {
+            finish(context);
+        } else if (context.channel().isActive()) {
             var _ =
                     context.executor()
                             .schedule(
-                                    () -> answerWhenReady(context, request, poll),
-                                    LOOK_AGAIN_MILLIS,
+                                    () -> awaitPrimary(context, request, target, demanded),
+                                    POLL_INTERVAL_MILLIS,
                                     TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private static boolean isRead(HttpMethod method) {
-        return method.equals(HttpMethod.GET)
-                || method.equals(HttpMethod.HEAD)
-                || method.equals(HttpMethod.OPTIONS);
-    }
-
-    private void proceed(ChannelHandlerContext context, HttpContent content) throws Exception {
-        bodyBytes += content.content().readableBytes();
-        HttpRequest command = incomplete;
-        if (body == Body.PASSED_ON) {
-            if (command != null && bodyBytes > HttpServer.MAXIMUM_REQUEST_BYTES) {
-                content.release();
-                refuse(context, command, TOO_LARGE);
-                return;
-            }
-            if (content instanceof LastHttpContent) {
-                incomplete = null;
-                connection.commanded();
-            }
-            super.channelRead(context, content);
-            return;
-        }
-        content.release();
-        if (bodyBytes > IGNORED_BODY_LIMIT_BYTES) {
-            closing = true;
-            var _ = context.close();
         }
     }
 
@@ -297,133 +248,213 @@ final class RequestGate extends ChannelDuplexHandler {
         } else if (incomplete != null && !closing && context.channel().isWritable()) {
             refuse(
                     context,
-                    incomplete,
-                    Answer.error(
+                    incomplete.request().head(),
+                    Problem.of(
                             408,
+                            "request_timeout",
                             "the request has not come in whole within %d s"
                                     .formatted(limit.toSeconds())));
         } else {
-            closing = true;
-            var _ = context.close();
+            close(context);
         }
     }
 
-    /// Answers a request that is still being sent, and ends the connection.
-    private void refuse(ChannelHandlerContext context, HttpRequest request, Answer answer) {
-        incomplete = null;
+    private static Problem tooLarge() {
+        return Problem.of(
+                413,
+                "request_too_large",
+                "the body is larger than %d bytes".formatted(HttpServer.MAXIMUM_REQUEST_BYTES));
+    }
+
+    private static Problem malformed(DecoderResult result) {
+        return switch (result.cause()) {
+            case TooLongHttpLineException _ ->
+                    Problem.of(414, "request_too_large", "the request line is too long");
+            case TooLongHttpHeaderException _ ->
+                    Problem.of(431, "request_too_large", "the headers are too large");
+            case null, default ->
+                    Problem.of(400, "malformed_request", "this is not an HTTP request");
+        };
+    }
+
+    /// Responds to a request that is still being sent, and closes the connection.
+    private void refuse(ChannelHandlerContext context, HttpRequest request, Problem problem) {
         closing = true;
-        var _ = context.writeAndFlush(response(request, answer));
+        var _ = context.writeAndFlush(frame(request, response(Errors.of(request.uri(), problem))));
         if (context.channel() instanceof DuplexChannel channel) {
             var _ = channel.shutdownOutput();
         }
         var _ =
                 context.executor()
                         .schedule(
-                                () -> {
-                                    var _ = context.close();
-                                },
-                                READS_WHY.toMillis(),
+                                () -> close(context),
+                                LINGER_TIMEOUT.toMillis(),
                                 TimeUnit.MILLISECONDS);
     }
 
-    private static Answer malformed(DecoderResult result) {
-        return switch (result.cause()) {
-            case TooLongHttpLineException _ -> Answer.error(414, "the request line is too long");
-            case TooLongHttpHeaderException _ -> Answer.error(431, "the headers are too large");
-            case null, default -> Answer.error(400, "this is not an HTTP request");
-        };
+    private void respond(ChannelHandlerContext context, HttpRequest request, Problem problem) {
+        respond(context, request, Errors.of(request.uri(), problem));
     }
 
     private void respond(ChannelHandlerContext context, HttpRequest request, Answer answer) {
-        connection.answered();
-        send(context, request, answer);
-        ReferenceCountUtil.release(request);
+        send(context, request, response(answer), context.voidPromise());
     }
 
-    private void send(ChannelHandlerContext context, HttpRequest request, Answer answer) {
-        FullHttpResponse response = response(request, answer);
-        if (!closing && HttpUtil.isKeepAlive(request)) {
-            var _ = context.write(response, context.voidPromise());
+    private void send(
+            ChannelHandlerContext context,
+            HttpRequest request,
+            FullHttpResponse response,
+            ChannelPromise promise) {
+        connection.answered();
+        closing |= !HttpUtil.isKeepAlive(request);
+        if (closing) {
+            var _ =
+                    context.writeAndFlush(frame(request, response), promise.unvoid())
+                            .addListener(ChannelFutureListener.CLOSE);
         } else {
-            closing = true;
-            var _ = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+            var _ = context.write(frame(request, response), promise);
         }
     }
 
-    private FullHttpResponse response(HttpRequest request, Answer answer) {
-        boolean bodiless = request.method().equals(HttpMethod.OPTIONS);
+    private static FullHttpResponse response(Answer answer) {
         FullHttpResponse response =
                 new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1,
                         HttpResponseStatus.valueOf(answer.status()),
-                        bodiless || request.method().equals(HttpMethod.HEAD)
-                                ? Unpooled.EMPTY_BUFFER
-                                : Unpooled.wrappedBuffer(answer.body()),
+                        Unpooled.wrappedBuffer(answer.body()),
                         TRUSTED_HEADERS,
                         TRUSTED_HEADERS);
-        HttpHeaders headers = response.headers();
-        headers.set(HttpHeaderNames.CONTENT_TYPE, answer.type().header());
-        headers.set(
-                HttpHeaderNames.CONTENT_LENGTH,
-                Integer.toString(bodiless ? 0 : answer.body().length));
-        if (answer.type() == Answer.ContentType.HTML) {
-            headers.set(HttpHeaderNames.CONTENT_SECURITY_POLICY, PageFile.POLICY);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type().header());
+        return response;
+    }
+
+    /// Sets the length, and omits the body for `HEAD` and `OPTIONS`.
+    private FullHttpResponse frame(HttpRequest request, FullHttpResponse response) {
+        ByteBuf body = response.content();
+        boolean isOptions = request.method().equals(HttpMethod.OPTIONS);
+        response.headers()
+                .setInt(HttpHeaderNames.CONTENT_LENGTH, isOptions ? 0 : body.readableBytes());
+        if (isOptions || request.method().equals(HttpMethod.HEAD)) {
+            body.skipBytes(body.readableBytes());
         }
-        if (answer.allow() != null) {
-            headers.set(HttpHeaderNames.ALLOW, answer.allow());
-        }
+        addCommonHeaders(request, response.headers());
+        return response;
+    }
+
+    private void addCommonHeaders(HttpRequest request, HttpHeaders headers) {
         settings.get().extraHeaders().forEach(headers::set);
-        boolean keepAlive = !closing && HttpUtil.isKeepAlive(request);
-        if (!keepAlive) {
+        if (closing) {
             headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         } else if (!request.protocolVersion().isKeepAliveDefault()) {
             headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
-        return response;
     }
 
-    /// Our own header values are known to be clean; checking them costs as much as the rest.
-    private static final DefaultHttpHeadersFactory TRUSTED_HEADERS =
-            DefaultHttpHeadersFactory.headersFactory().withValidation(false);
-
-    /// While the client does not take its answers, no more of its requests are read: otherwise
-    /// they would pile up here. Reading goes on only after this event has been passed on.
+    /// Receives the responses of the controllers.
     @Override
-    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-        context.flush();
-        if (context.channel().isWritable()) {
-            super.channelReadComplete(context);
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        HttpRequest request = running;
+        if (request == null || !RoutedRequest.isRead(request.method())) {
+            if (message instanceof HttpResponse response) {
+                settings.get().extraHeaders().forEach(response.headers()::set);
+            }
+            if (message instanceof LastHttpContent) {
+                connection.answered();
+            }
+            var _ = context.write(message, promise);
+        } else if (message instanceof FullHttpResponse response) {
+            response.headers().remove(HttpHeaderNames.DATE);
+            send(context, request, response, promise);
         } else {
-            readsHeldBack = true;
-        }
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
-        super.channelWritabilityChanged(context);
-        if (readsHeldBack && context.channel().isWritable()) {
-            readsHeldBack = false;
-            super.channelReadComplete(context);
-        }
-    }
-
-    @Override
-    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise)
-            throws Exception {
-        if (message instanceof HttpResponse response) {
-            settings.get().extraHeaders().forEach(response.headers()::set);
+            writeStream(context, request, message, promise);
         }
         if (message instanceof LastHttpContent) {
-            commandRunning = false;
-            connection.answered();
+            finish(context);
         }
-        super.write(context, message, promise);
+    }
+
+    /// A stream is not chunked. It ends with its connection.
+    private void writeStream(
+            ChannelHandlerContext context,
+            HttpRequest request,
+            Object message,
+            ChannelPromise promise) {
+        closing = true;
+        if (message instanceof HttpResponse head) {
+            head.headers().remove(HttpHeaderNames.DATE).remove(HttpHeaderNames.TRANSFER_ENCODING);
+            addCommonHeaders(request, head.headers());
+        }
+        var written = context.writeAndFlush(message, promise.unvoid());
+        if (message instanceof LastHttpContent) {
+            var _ = written.addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    private void finish(ChannelHandlerContext context) {
+        running = null;
+        context.flush();
+        if (!pipelined.isEmpty()) {
+            context.executor().execute(() -> resume(context));
+        }
+    }
+
+    /// Continues with the pipelined requests, and then with reading from the socket.
+    private void resume(ChannelHandlerContext context) {
+        if (!pipelined.isEmpty()) {
+            while (context.channel().isWritable()
+                    && !pipelined.isEmpty()
+                    && !mustWait(pipelined.peek())) {
+                handle(context, pipelined.remove());
+            }
+            channelReadComplete(context);
+        }
+        if (readDeferred) {
+            read(context);
+        }
+    }
+
+    /// No more requests are read while earlier ones are waiting or the client is not reading its
+    /// responses. Otherwise they would accumulate in memory.
+    @Override
+    public void read(ChannelHandlerContext context) {
+        readDeferred = !pipelined.isEmpty() || !context.channel().isWritable();
+        if (!readDeferred) {
+            context.read();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        context.flush();
+        context.fireChannelReadComplete();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        context.fireChannelWritabilityChanged();
+        if (context.channel().isWritable()) {
+            context.executor().execute(() -> resume(context));
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        closing = true;
+        pipelined.forEach(ReferenceCountUtil::release);
+        pipelined.clear();
+        if (incomplete != null) {
+            incomplete.body().release();
+        }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // A client that resets its connection or fails a TLS handshake is no event of ours.
+        // Clients routinely reset connections and fail TLS handshakes.
         LOG.debug("closing a connection of the API: {}", cause.toString());
+        close(context);
+    }
+
+    private void close(ChannelHandlerContext context) {
         closing = true;
         var _ = context.close();
     }

@@ -2,7 +2,6 @@ package io.tamada.rest.http;
 
 import io.netty.channel.Channel;
 import io.tamada.rest.RestSettings;
-import io.tamada.rest.control.ControlApi;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// @param sharesPort whether a [StandIn] listens there as well.
 public record ServerParts(
         ReadApi api,
-        FailsafeApi failsafe,
-        ControlApi control,
         Connections connections,
         Supplier<RestSettings> settings,
         @Nullable ReloadingTls tls,

@@ -104,11 +104,11 @@ public final class StandIn implements AutoCloseable {
     /// The lag cannot be measured here: a member that was ready meets every bound on it.
     private boolean isHealthy(String uri) {
         Target target = Target.parse(uri);
-        Route route = target == null ? null : Route.of(target.path());
-        if (route != null && route.read() instanceof Route.Pooler(var access)) {
+        HealthPath path = target == null ? null : HealthPath.of(target);
+        if (path instanceof HealthPath.OfPooler(var access)) {
             return poolers.contains(access);
         }
-        if (target == null || route == null || !(route.read() instanceof Route.Health(var check))) {
+        if (target == null || !(path instanceof HealthPath.OfServer(var check))) {
             return false;
         }
         return healthy.contains(check)

@@ -1,11 +1,13 @@
 package io.tamada.rest.http;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The target of a request: a decoded path and decoded query parameters. The first of several
@@ -44,6 +46,36 @@ public record Target(String path, SequencedMap<String, String> query, Set<String
         } catch (IllegalArgumentException brokenEscape) {
             return null;
         }
+    }
+
+    /// The path without its optional trailing slash.
+    String endpoint() {
+        return path.length() > 2 && path.endsWith("/")
+                ? path.substring(0, path.length() - 1)
+                : path;
+    }
+
+    /// Whether a controller could have this path.
+    boolean isRoutable() {
+        return path.startsWith("/") && !path.contains("//");
+    }
+
+    String encodedEndpoint() {
+        return encode(endpoint()).replace("%2F", "/");
+    }
+
+    /// This target as a valid URI with one value for each parameter. Clients may send characters
+    /// without an escape that Micronaut would reject.
+    String canonical() {
+        return names.isEmpty()
+                ? encodedEndpoint()
+                : names.stream()
+                        .map(name -> encode(name) + "=" + encode(query.getOrDefault(name, "")))
+                        .collect(Collectors.joining("&", encodedEndpoint() + "?", ""));
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private static String withoutAuthority(String uri) {

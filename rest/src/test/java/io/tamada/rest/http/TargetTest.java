@@ -2,7 +2,9 @@ package io.tamada.rest.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.LinkedHashMap;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,21 +43,13 @@ class TargetTest {
     @ParameterizedTest
     @CsvSource({"/primary/", "/master", "/read-write", "/", "/standby_leader", "/synchronous"})
     void everyPathOfTheContractLeadsSomewhere(String path) {
-        assertThat(Route.of(path)).isNotNull();
+        assertThat(HealthPath.of(parse(path))).isNotNull();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"/x-primary-y", "/primary//", "//", "", "/primary/x", "/Primary", "/mpp"})
     void pathsAreMatchedWhole(String path) {
-        assertThat(Route.of(path)).isNull();
-    }
-
-    @Test
-    void aRouteNamesItsVerbs() {
-        assertThat(Objects.requireNonNull(Route.of("/config")).allowed())
-                .isEqualTo("GET, HEAD, OPTIONS, PATCH, PUT");
-        assertThat(Objects.requireNonNull(Route.of("/switchover")).allowed())
-                .isEqualTo("POST, DELETE");
+        assertThat(HealthPath.of(new Target(path, new LinkedHashMap<>(), Set.of()))).isNull();
     }
 }

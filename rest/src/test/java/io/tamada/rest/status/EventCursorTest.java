@@ -1,4 +1,4 @@
-package io.tamada.rest.http;
+package io.tamada.rest.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

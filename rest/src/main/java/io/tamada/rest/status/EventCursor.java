@@ -1,4 +1,4 @@
-package io.tamada.rest.http;
+package io.tamada.rest.status;
 
 import io.tamada.rest.Monitoring;
 import java.util.List;

@@ -1,0 +1,53 @@
+package io.tamada.rest.control;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Patch;
+import io.micronaut.http.annotation.Put;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.Caller;
+import io.tamada.rest.api.RequiresAccess;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the dynamic configuration of the cluster.
+@Controller
+@RequiresAccess(AccessLevel.OPERATOR)
+final class ConfigController {
+
+    private final ConfigRequests configs;
+
+    ConfigController(ControlPorts ports) {
+        this.configs =
+                new ConfigRequests(
+                        ports.store(), ports.check(), ports.snapshots(), new Waiting(ports.time()));
+    }
+
+    @Patch("/config")
+    HttpResponse<byte[]> patchConfig(
+            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+        return withSettings(
+                CommandBody.required(request, body), patch -> configs.patch(patch, caller));
+    }
+
+    @Put("/config")
+    HttpResponse<byte[]> replaceConfig(
+            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+        return withSettings(
+                CommandBody.required(request, body), config -> configs.put(config, caller));
+    }
+
+    /// An empty object would remove every setting. It usually comes from an empty shell variable.
+    private static HttpResponse<byte[]> withSettings(
+            CommandBody body, Function<ObjectNode, Reply> command) {
+        return body.withObject(
+                        settings ->
+                                settings.isEmpty()
+                                        ? Reply.sentence(400, "the body has no settings in it")
+                                        : command.apply(settings))
+                .toResponse();
+    }
+}

@@ -1,0 +1,73 @@
+package io.tamada.rest.control;
+
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Delete;
+import io.micronaut.http.annotation.Post;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.Caller;
+import io.tamada.rest.api.RequiresAccess;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Requests a switchover or a failover.
+@Controller
+@RequiresAccess(AccessLevel.OPERATOR)
+final class LeaderController {
+
+    private final ControlPorts ports;
+    private final LeaderRequests leaders;
+    private final LeaderStartWarning startWarning;
+
+    LeaderController(ControlPorts ports) {
+        this.ports = ports;
+        this.leaders =
+                new LeaderRequests(
+                        new LeaderRequests.Ports(
+                                ports.store(),
+                                ports.peers(),
+                                ports.poolers(),
+                                ports.snapshots(),
+                                new Waiting(ports.time())));
+        this.startWarning =
+                new LeaderStartWarning(
+                        ports.snapshots(), ports.startCheck(), ports.page().members());
+    }
+
+    @Post("/switchover")
+    HttpResponse<byte[]> switchover(
+            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+        ports.onCommand().accept(caller.author());
+        return startWarning
+                .around(
+                        caller,
+                        () ->
+                                change(
+                                        LeaderRequests.Action.SWITCHOVER,
+                                        caller,
+                                        CommandBody.required(request, body)))
+                .toResponse();
+    }
+
+    @Delete("/switchover")
+    HttpResponse<byte[]> cancelSwitchover(Caller caller) {
+        ports.onCommand().accept(caller.author());
+        return leaders.delete().toResponse();
+    }
+
+    @Post("/failover")
+    HttpResponse<byte[]> failover(
+            Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
+        ports.onCommand().accept(caller.author());
+        return change(LeaderRequests.Action.FAILOVER, caller, CommandBody.required(request, body))
+                .toResponse();
+    }
+
+    private Reply change(LeaderRequests.Action action, Caller caller, CommandBody body) {
+        return body.withFields(
+                LeaderRequests.FIELDS,
+                fields -> leaders.post(action, fields, Instant.now(), caller.operator() != null));
+    }
+}

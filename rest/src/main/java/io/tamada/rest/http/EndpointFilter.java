@@ -1,0 +1,108 @@
+package io.tamada.rest.http;
+
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.annotation.RequestFilter;
+import io.micronaut.http.annotation.ServerFilter;
+import io.micronaut.http.filter.FilterContinuation;
+import io.micronaut.web.router.RouteAttributes;
+import io.micronaut.web.router.RouteInfo;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.Caller;
+import io.tamada.rest.api.Problem;
+import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.control.Admission;
+import io.tamada.rest.control.ControlPorts;
+import jakarta.annotation.PreDestroy;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// Surrounds every controller method. It moves the request off the event loop and enforces the
+/// access rule. [RequestGate] has already received the whole body, so
+/// argument binding and the controller run on the same thread as this filter.
+@ServerFilter(ServerFilter.MATCH_ALL_PATTERN)
+final class EndpointFilter {
+
+    /// The request attribute that holds the [Caller].
+    static final String CALLER = Caller.class.getName();
+
+    private static final int MAX_WAITING_READS = 4096;
+
+    /// A waiting command holds its body in memory.
+    private static final int MAX_WAITING_COMMANDS = 32;
+
+    private static final Duration THREAD_IDLE_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Problem BUSY =
+            Problem.of(503, "busy", "This endpoint is handling too many requests. Retry later.");
+
+    private final AccessCheck access;
+    private final Map<RouteInfo<?>, Executor> executors = new ConcurrentHashMap<>();
+
+    /// These are platform threads, because a controller that spins or blocks in native code would
+    /// hold up all virtual threads of the agent.
+    private final ExecutorService threads =
+            new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
+                    THREAD_IDLE_TIMEOUT.toSeconds(),
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    Thread.ofPlatform().name("rest-", 1).daemon().factory());
+
+    EndpointFilter(ControlPorts ports, FailsafeApi failsafe) {
+        this.access = new AccessCheck(new Admission(ports.settings(), ports.snapshots()), failsafe);
+    }
+
+    @RequestFilter
+    CompletableFuture<HttpResponse<?>> filter(
+            HttpRequest<?> request, FilterContinuation<HttpResponse<?>> controller) {
+        RoutedRequest routed = RoutedRequest.of(request);
+        RouteInfo<?> route = RouteAttributes.getRouteInfo(request).orElse(null);
+        if (route == null) {
+            // No controller runs: Micronaut responds with 404 or 405.
+            return CompletableFuture.completedFuture(controller.proceed());
+        }
+        int maxWaiting = routed.isRead() ? MAX_WAITING_READS : MAX_WAITING_COMMANDS;
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> handle(request, routed, route, controller),
+                    executors.computeIfAbsent(
+                            route, _ -> new EndpointExecutor(threads, maxWaiting)));
+        } catch (RejectedExecutionException _) {
+            return CompletableFuture.completedFuture(
+                    Errors.of(routed.target().path(), BUSY).toResponse());
+        }
+    }
+
+    private HttpResponse<?> handle(
+            HttpRequest<?> request,
+            RoutedRequest routed,
+            RouteInfo<?> route,
+            FilterContinuation<HttpResponse<?>> controller) {
+        AccessLevel level =
+                route.getAnnotationMetadata()
+                        .enumValue(RequiresAccess.class, AccessLevel.class)
+                        .orElse(null);
+        return switch (access.check(routed, level)) {
+            case AccessCheck.Denied(HttpResponse<?> response) -> response;
+            case AccessCheck.Granted(Caller caller) -> {
+                request.setAttribute(CALLER, caller);
+                yield controller.proceed();
+            }
+        };
+    }
+
+    @PreDestroy
+    void close() {
+        threads.shutdownNow();
+    }
+}

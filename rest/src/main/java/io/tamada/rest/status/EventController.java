@@ -1,0 +1,97 @@
+package io.tamada.rest.status;
+
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.MutableHttpResponse;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Header;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.TaskScheduler;
+import io.tamada.rest.AgentFacts;
+import io.tamada.rest.Monitoring;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.Caller;
+import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.document.SmallDocuments;
+import io.tamada.rest.http.Answer;
+import io.tamada.rest.http.ReadApi;
+import jakarta.inject.Named;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the journal of this member and the events of the cluster.
+@Controller
+@RequiresAccess(AccessLevel.PUBLIC)
+final class EventController {
+
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_STREAMS = 32;
+
+    private final AgentFacts agent;
+    private final TaskScheduler scheduler;
+    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+
+    EventController(ReadApi api, @Named(TaskExecutors.SCHEDULED) TaskScheduler scheduler) {
+        this.agent = api.agent();
+        this.scheduler = scheduler;
+    }
+
+    /// Returns the cluster's events if `after` is present, and otherwise this member's journal.
+    @Get("/events")
+    HttpResponse<byte[]> events(
+            @QueryValue @Nullable String after, @QueryValue @Nullable String limit) {
+        List<String> events =
+                after == null
+                        ? agent.events().apply(limit(limit))
+                        : cursor(after).advance(agent.monitoring()).stream()
+                                .map(Monitoring.Event::json)
+                                .toList();
+        return Answer.json(200, SmallDocuments.events(events)).toResponse();
+    }
+
+    @Get("/events/stream")
+    HttpResponse<?> stream(
+            Caller caller,
+            @QueryValue @Nullable String after,
+            @Header("Last-Event-ID") @Nullable String lastEventId) {
+        MutableHttpResponse<Object> response =
+                HttpResponse.ok().header("content-type", MediaType.TEXT_EVENT_STREAM);
+        if (!caller.request().startsWith("GET ")) {
+            return response;
+        }
+        EventCursor cursor =
+                cursor(
+                        lastEventId == null || lastEventId.isBlank()
+                                ? Objects.requireNonNullElse(after, "")
+                                : lastEventId);
+        if (streams.availablePermits() == 0) {
+            throw ProblemException.unavailable("too many streams are open");
+        }
+        EventStream stream = new EventStream(agent.monitoring(), cursor, scheduler, streams);
+        return response.header("cache-control", "no-store").body(stream.toBody());
+    }
+
+    private static EventCursor cursor(String text) {
+        EventCursor cursor = EventCursor.parse(text);
+        if (cursor == null) {
+            throw ProblemException.invalidRequest("after: expected the seq of an event, or 0");
+        }
+        return cursor;
+    }
+
+    private static int limit(@Nullable String text) {
+        if (text == null || text.isEmpty()) {
+            return DEFAULT_LIMIT;
+        }
+        if (!text.matches("[0-9]{1,6}")) {
+            throw ProblemException.invalidRequest(
+                    "limit: expected a number of events, such as 100");
+        }
+        return Integer.parseInt(text);
+    }
+}

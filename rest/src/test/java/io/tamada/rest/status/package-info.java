@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.rest.status;
+
+import org.jspecify.annotations.NullMarked;
