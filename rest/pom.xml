@@ -33,7 +33,7 @@
       <artifactId>micronaut-inject</artifactId>
     </dependency>
     <dependency>
-      <!-- The HTTP server needs its classes. JsonBodyHandler replaces its handlers and its mapper. -->
+      <!-- The HTTP server needs its classes. JsonBodyCodec replaces its handlers and its mapper. -->
       <groupId>io.micronaut</groupId>
       <artifactId>micronaut-json-core</artifactId>
     </dependency>

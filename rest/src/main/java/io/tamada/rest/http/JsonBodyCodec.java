@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 @Replaces(NettyJsonHandler.class)
 @Produces(MediaType.APPLICATION_JSON)
 @Consumes(MediaType.APPLICATION_JSON)
-sealed class JsonBodyHandler<T> implements MessageBodyHandler<T> {
+sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
 
     /// Micronaut has two JSON handlers that fail without its mapper, and a bean can replace only
     /// one.
@@ -49,7 +49,7 @@ sealed class JsonBodyHandler<T> implements MessageBodyHandler<T> {
     @Replaces(JsonMessageHandler.class)
     @Produces(MediaType.APPLICATION_JSON)
     @Consumes(MediaType.APPLICATION_JSON)
-    static final class FallbackReplacement<T> extends JsonBodyHandler<T> {}
+    static final class FallbackReplacement<T> extends JsonBodyCodec<T> {}
 
     private static final int MAX_NAME_LENGTH = 100;
 
