@@ -7,6 +7,7 @@ import io.micronaut.http.annotation.ServerFilter;
 import io.micronaut.http.filter.FilterContinuation;
 import io.micronaut.web.router.RouteAttributes;
 import io.micronaut.web.router.RouteInfo;
+import io.netty.handler.codec.DateFormatter;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.Problem;
@@ -15,6 +16,8 @@ import io.tamada.rest.control.Admission;
 import io.tamada.rest.control.ControlPorts;
 import jakarta.annotation.PreDestroy;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,7 +77,7 @@ final class EndpointFilter {
         int maxWaiting = routed.isRead() ? MAX_WAITING_READS : MAX_WAITING_COMMANDS;
         try {
             return CompletableFuture.supplyAsync(
-                    () -> handle(request, routed, route, controller),
+                    () -> withDate(routed, handle(request, routed, route, controller)),
                     executors.computeIfAbsent(
                             route, _ -> new EndpointExecutor(threads, maxWaiting)));
         } catch (RejectedExecutionException _) {
@@ -99,6 +102,14 @@ final class EndpointFilter {
                 yield controller.proceed();
             }
         };
+    }
+
+    /// Only the responses to commands carry the header `Date`.
+    private static HttpResponse<?> withDate(RoutedRequest request, HttpResponse<?> response) {
+        return request.isRead()
+                ? response
+                : response.toMutableResponse()
+                        .header("date", DateFormatter.format(Date.from(Instant.now())));
     }
 
     @PreDestroy

@@ -105,8 +105,9 @@ public final class HttpServer implements AutoCloseable {
             }
         }
         properties.put("micronaut.server.http-version", "1.1");
-        // EndpointFilter selects the thread, and AccessCheck checks the origin.
+        // EndpointFilter selects the thread and sets the date, and AccessCheck checks the origin.
         properties.put("micronaut.server.thread-selection", "MANUAL");
+        properties.put("micronaut.server.date-header", false);
         properties.put("micronaut.server.cors.localhost-pass-through", true);
         properties.put("micronaut.server.max-request-size", MAXIMUM_REQUEST_BYTES);
         properties.put("micronaut.server.netty.max-header-size", MAXIMUM_HEADER_BYTES);

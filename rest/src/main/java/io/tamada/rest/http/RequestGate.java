@@ -363,7 +363,6 @@ final class RequestGate extends ChannelDuplexHandler {
             }
             var _ = context.write(message, promise);
         } else if (message instanceof FullHttpResponse response) {
-            response.headers().remove(HttpHeaderNames.DATE);
             send(context, request, response, promise);
         } else {
             writeStream(context, request, message, promise);
@@ -381,7 +380,7 @@ final class RequestGate extends ChannelDuplexHandler {
             ChannelPromise promise) {
         closing = true;
         if (message instanceof HttpResponse head) {
-            head.headers().remove(HttpHeaderNames.DATE).remove(HttpHeaderNames.TRANSFER_ENCODING);
+            head.headers().remove(HttpHeaderNames.TRANSFER_ENCODING);
             addCommonHeaders(request, head.headers());
         }
         var written = context.writeAndFlush(message, promise.unvoid());
