@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import io.tamada.command.ControlCommand;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Moment;
 import io.tamada.command.StoreOptions;

@@ -2,6 +2,7 @@ package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SoleAgent;
+import io.tamada.command.ControlCommand;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.StoreOptions;

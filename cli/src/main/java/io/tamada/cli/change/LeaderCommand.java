@@ -2,6 +2,7 @@ package io.tamada.cli.change;
 
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.cli.node.VoteSettling;
+import io.tamada.command.ControlCommand;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Moment;
 import io.tamada.command.StoreOptions;

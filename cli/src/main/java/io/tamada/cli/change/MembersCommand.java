@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import io.tamada.command.ControlCommand;
 import io.tamada.command.RoleChoice;
 import io.tamada.command.StoreOptions;
 import io.tamada.core.member.Member;

@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.ControlCommand;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Moment;
 import io.tamada.command.StoreOptions;

@@ -1,5 +1,6 @@
 package io.tamada.cli.change;
 
+import io.tamada.command.ControlCommand;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.Format;
 import io.tamada.command.MemberApi;

@@ -1,8 +1,8 @@
 package io.tamada.cli.change;
 
-import io.tamada.cli.view.MemberRows;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.FormatOption;
+import io.tamada.command.MemberRows;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
 import io.tamada.config.StoreSettings;

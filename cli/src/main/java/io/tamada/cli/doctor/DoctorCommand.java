@@ -1,13 +1,13 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.cli.query.DsnCommand;
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MemberRows;
 import io.tamada.command.MembersAlone;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
@@ -103,7 +103,7 @@ public final class DoctorCommand extends StoreCommand {
             HostPort server =
                     leader == null
                             ? null
-                            : HostPort.ofUrl(leader.connUrl(), DsnCommand.POSTGRES_PORT);
+                            : HostPort.ofUrl(leader.connUrl(), MemberRows.POSTGRES_PORT);
             if (agent != null
                     && server != null
                     && (change == null || change.phase() == LeaderChange.Phase.RECONNECTION)) {
@@ -128,7 +128,7 @@ public final class DoctorCommand extends StoreCommand {
         if (api != null && member.apiUrl().startsWith("https://")) {
             served(node, member.name() + " API certificate", api, false);
         }
-        HostPort server = HostPort.ofUrl(member.connUrl(), DsnCommand.POSTGRES_PORT);
+        HostPort server = HostPort.ofUrl(member.connUrl(), MemberRows.POSTGRES_PORT);
         if (server != null) {
             served(node, member.name() + " PostgreSQL certificate", server, true);
         }

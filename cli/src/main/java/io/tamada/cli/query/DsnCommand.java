@@ -1,5 +1,6 @@
 package io.tamada.cli.query;
 
+import io.tamada.command.MemberRows;
 import io.tamada.command.RoleChoice;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
@@ -17,8 +18,6 @@ import picocli.CommandLine.Parameters;
         description = "Show the address of a member's server, of the leader's by default.",
         footer = {"", "Example: psql \"$(tamada -c /etc/patroni/config.yml dsn -r replica)\""})
 public final class DsnCommand extends StoreCommand {
-
-    public static final int POSTGRES_PORT = 5432;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
     private @Nullable String scope;
@@ -44,7 +43,8 @@ public final class DsnCommand extends StoreCommand {
                         StoreOptions.read(settings, StoreOptions.scope(scope, settings)).view(),
                         role,
                         member);
-        HostPort address = found == null ? null : HostPort.ofUrl(found.connUrl(), POSTGRES_PORT);
+        HostPort address =
+                found == null ? null : HostPort.ofUrl(found.connUrl(), MemberRows.POSTGRES_PORT);
         if (address == null) {
             throw new StoreOptions.Failure(1, "Can not find a suitable member");
         }

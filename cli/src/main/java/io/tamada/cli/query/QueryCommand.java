@@ -1,6 +1,7 @@
 package io.tamada.cli.query;
 
 import io.tamada.command.Format;
+import io.tamada.command.MemberRows;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.RoleChoice;
 import io.tamada.command.StoreOptions;
@@ -148,7 +149,7 @@ public final class QueryCommand extends OperatorCommand {
 
     private void show(@Nullable Member asked, MemberQuery.Login login, String sql) {
         HostPort address =
-                asked == null ? null : HostPort.ofUrl(asked.connUrl(), DsnCommand.POSTGRES_PORT);
+                asked == null ? null : HostPort.ofUrl(asked.connUrl(), MemberRows.POSTGRES_PORT);
         if (address == null) {
             fail(nobody());
             return;

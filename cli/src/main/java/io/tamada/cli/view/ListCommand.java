@@ -3,6 +3,7 @@ package io.tamada.cli.view;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.FormatOption;
 import io.tamada.command.LeaderChangeReader;
+import io.tamada.command.MemberRows;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
 import io.tamada.command.Watch;

@@ -1,6 +1,7 @@
 package io.tamada.cli.view;
 
 import io.tamada.command.Format;
+import io.tamada.command.MemberRows;
 import io.tamada.command.StoreCommand;
 import io.tamada.command.StoreOptions;
 import io.tamada.command.Watch;

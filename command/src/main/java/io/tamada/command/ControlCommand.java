@@ -1,13 +1,7 @@
-package io.tamada.cli.change;
+package io.tamada.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tamada.cli.view.MemberRows;
-import io.tamada.command.Format;
-import io.tamada.command.MemberApi;
-import io.tamada.command.RoleChoice;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
 import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
@@ -17,24 +11,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// A command that changes something, by the API of the members.
-abstract class ControlCommand extends StoreCommand {
+/// The base class of the commands that change something through the REST API of the members.
+public abstract class ControlCommand extends StoreCommand {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Option(
             names = {"--force"},
             description = "Ask nothing.")
-    boolean force;
+    protected boolean force;
 
     /// What a command works on.
-    record Place(String scope, StoreSettings settings, MemberApi api, ClusterView view) {
+    public record Place(String scope, StoreSettings settings, MemberApi api, ClusterView view) {
 
-        @Nullable Member leader() {
+        public @Nullable Member leader() {
             return view.leaderMember();
         }
 
-        Member member(String name) throws StoreOptions.Failure {
+        public Member member(String name) throws StoreOptions.Failure {
             Member member = view.member(name);
             if (member == null) {
                 throw new StoreOptions.Failure(1, "No " + name + " among provided members");
@@ -43,16 +37,16 @@ abstract class ControlCommand extends StoreCommand {
         }
 
         /// The cluster as it is now.
-        ClusterView look() throws StoreOptions.Failure {
+        public ClusterView look() throws StoreOptions.Failure {
             return ControlCommand.look(settings, scope);
         }
 
-        boolean isPaused() {
+        public boolean isPaused() {
             return view.config() != null && view.config().pause();
         }
 
         /// The leader first: what it does, the others hear of.
-        List<Member> everybody() {
+        public List<Member> everybody() {
             Member leader = leader();
             List<Member> all = new ArrayList<>(view.members());
             if (leader != null) {
@@ -64,12 +58,12 @@ abstract class ControlCommand extends StoreCommand {
     }
 
     /// Asks one member after the other, until one answers, and says who does not.
-    MemberApi.Answer askAny(
+    protected MemberApi.Answer askAny(
             Place place, List<Member> members, String method, String path, String body) {
         return place.api().askAny(members, method, path, body, this::warn);
     }
 
-    Place place(StoreOptions store, @Nullable String named) throws StoreOptions.Failure {
+    protected Place place(StoreOptions store, @Nullable String named) throws StoreOptions.Failure {
         StoreSettings settings = store.settings();
         String scope = StoreOptions.scope(named, settings);
         ClusterView view = look(settings, scope);
@@ -79,12 +73,12 @@ abstract class ControlCommand extends StoreCommand {
         return new Place(scope, settings, new MemberApi(settings), view);
     }
 
-    void showTopology(Place place) throws StoreOptions.Failure {
+    protected void showTopology(Place place) throws StoreOptions.Failure {
         print("Current cluster topology\n");
         printTable(place);
     }
 
-    void printTable(Place place) throws StoreOptions.Failure {
+    protected void printTable(Place place) throws StoreOptions.Failure {
         print(
                 new MemberRows(StoreOptions.read(place.settings(), place.scope()))
                         .write(Format.PRETTY, false));
@@ -96,7 +90,7 @@ abstract class ControlCommand extends StoreCommand {
     }
 
     /// Those that have the role and, where names are given, one of these; after the table of all.
-    List<Member> members(Place place, RoleChoice role, List<String> names)
+    protected List<Member> members(Place place, RoleChoice role, List<String> names)
             throws StoreOptions.Failure {
         List<Member> having = role.among(place.view());
         if (having.isEmpty() && names.isEmpty()) {
@@ -113,26 +107,26 @@ abstract class ControlCommand extends StoreCommand {
         return members;
     }
 
-    void confirm(String action, List<Member> members) throws StoreOptions.Failure {
+    protected void confirm(String action, List<Member> members) throws StoreOptions.Failure {
         confirm(
                 "Are you sure you want to %s members %s?".formatted(action, names(members)),
                 "Aborted " + action);
     }
 
-    static String names(List<Member> members) {
+    protected static String names(List<Member> members) {
         return String.join(", ", members.stream().map(member -> member.name().value()).toList());
     }
 
     /// Goes on only when that is wanted.
     ///
     /// @param no what is said when it is not.
-    void confirm(String question, String no) throws StoreOptions.Failure {
+    protected void confirm(String question, String no) throws StoreOptions.Failure {
         if (!force && !dialogue().confirm(question)) {
             throw new StoreOptions.Failure(1, no);
         }
     }
 
-    static String json(Map<String, ?> fields) {
+    protected static String json(Map<String, ?> fields) {
         try {
             return JSON.writeValueAsString(fields);
         } catch (JsonProcessingException impossible) {
@@ -141,7 +135,7 @@ abstract class ControlCommand extends StoreCommand {
     }
 
     /// @return whether all went well.
-    boolean report(String action, Member member, MemberApi.Answer answer) {
+    protected boolean report(String action, Member member, MemberApi.Answer answer) {
         print(
                 (answer.isGood()
                                 ? "Success: %s for member %s".formatted(action, member.name())
@@ -150,7 +144,7 @@ abstract class ControlCommand extends StoreCommand {
         return answer.isGood();
     }
 
-    static String failed(String action, Member member, MemberApi.Answer answer) {
+    protected static String failed(String action, Member member, MemberApi.Answer answer) {
         return "Failed: %s for member %s, status code=%d, (%s)"
                 .formatted(action, member.name(), answer.status(), answer.text());
     }

@@ -1,11 +1,9 @@
-package io.tamada.cli.view;
+package io.tamada.command;
 
 import static io.tamada.command.Sights.member;
 import static io.tamada.command.Sights.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.Format;
-import io.tamada.command.Sights;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;

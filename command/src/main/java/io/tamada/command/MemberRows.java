@@ -1,10 +1,6 @@
-package io.tamada.cli.view;
+package io.tamada.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.cli.query.DsnCommand;
-import io.tamada.command.AbsentMembers;
-import io.tamada.command.Format;
-import io.tamada.command.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -26,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The members of one cluster as rows of a table, in the words and columns of patronictl.
 public final class MemberRows {
+
+    /// The port of a connection URL that names none.
+    public static final int POSTGRES_PORT = 5432;
 
     private static final long MEGABYTE = 1024L * 1024;
 
@@ -201,13 +200,13 @@ public final class MemberRows {
     private static boolean portsMatter(List<Member> members) {
         List<HostPort> hosts =
                 members.stream()
-                        .map(member -> HostPort.ofUrl(member.connUrl(), DsnCommand.POSTGRES_PORT))
+                        .map(member -> HostPort.ofUrl(member.connUrl(), POSTGRES_PORT))
                         .filter(Objects::nonNull)
                         .toList();
         Set<String> names = new HashSet<>();
         hosts.forEach(host -> names.add(host.host()));
         return names.size() < hosts.size()
-                || hosts.stream().anyMatch(host -> host.port() != DsnCommand.POSTGRES_PORT);
+                || hosts.stream().anyMatch(host -> host.port() != POSTGRES_PORT);
     }
 
     private String initialized() {

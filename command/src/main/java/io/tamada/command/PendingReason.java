@@ -1,4 +1,4 @@
-package io.tamada.cli.view;
+package io.tamada.command;
 
 import io.tamada.core.member.PendingRestart;
 import java.util.ArrayList;
