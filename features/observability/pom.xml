@@ -14,10 +14,6 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-pooler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -15,10 +15,10 @@ import io.tamada.platform.log.AgentLog;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
-import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.control.PageRequests;
+import io.tamada.rest.control.PlannedStopReport;
 import io.tamada.rest.control.StartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
@@ -39,7 +39,7 @@ final class AgentApi {
             AgentJournal journal,
             AgentMonitoring monitoring,
             FeatureHost features,
-            PoolerApi poolers,
+            PlannedStopReport stopReport,
             ControlStore control,
             Runnable reload,
             @Nullable NodeServices node) {
@@ -50,7 +50,7 @@ final class AgentApi {
                         shared.probe,
                         shared.deadline,
                         shared.clock,
-                        facts(shared, journal, monitoring, poolers));
+                        facts(shared, journal, monitoring));
         RestServer server =
                 new RestServer(
                         shared::rest,
@@ -78,7 +78,7 @@ final class AgentApi {
                                         new WebQuestions(
                                                 SettingsMapping.peers(shared.settings.get())),
                                         () -> inspect(postgres)),
-                                poolers,
+                                stopReport,
                                 author -> {
                                     features.publish(new AgentEvent.CommandReceived(author));
                                     monitoring.events().commanded(author);
@@ -91,8 +91,7 @@ final class AgentApi {
         return server;
     }
 
-    private static AgentFacts facts(
-            Shared shared, AgentJournal journal, Monitoring monitoring, PoolerApi poolers) {
+    private static AgentFacts facts(Shared shared, AgentJournal journal, Monitoring monitoring) {
         AgentLog log = AgentLog.installed();
         return new AgentFacts(
                 shared::storeLastSeenEpochSeconds,
@@ -101,7 +100,7 @@ final class AgentApi {
                 journal.file()::latest,
                 journal.why(),
                 monitoring,
-                poolers);
+                shared.featureHealth);
     }
 
     private static String inspect(LinuxPostgresControl postgres) {

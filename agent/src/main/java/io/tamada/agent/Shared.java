@@ -17,6 +17,7 @@ import io.tamada.platform.runtime.SystemClock;
 import io.tamada.platform.runtime.Waker;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.control.RestartSchedule;
+import io.tamada.rest.health.FeatureHealthChecks;
 import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class Shared {
 
     final WriteDeadline deadline = new WriteDeadline(this::wakeDeadman);
     final FailsafeBoard consent = new FailsafeBoard();
+    final FeatureHealthChecks featureHealth = new FeatureHealthChecks();
     final OrderBoard orders = new OrderBoard();
     final RestartSchedule restarts = new RestartSchedule(waker::wake);
     final SnapshotBoard snapshots;

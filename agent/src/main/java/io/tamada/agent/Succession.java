@@ -5,7 +5,7 @@ import io.tamada.core.decision.Action;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.AgentRestart;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.features.pooler.NodePoolers;
+import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.health.HealthFacts;
@@ -27,15 +27,14 @@ final class Succession {
     private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
     private static final Duration BIND_AGAIN = Duration.ofSeconds(1);
+    private static final Duration FEATURE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Shared shared;
     private final StandInMark mark;
-    private final NodePoolers poolers;
     private final AtomicBoolean asked = new AtomicBoolean();
     private boolean isLastTurn;
 
-    Succession(Shared shared, Path dataDirectory, NodePoolers poolers) {
-        this.poolers = poolers;
+    Succession(Shared shared, Path dataDirectory) {
         this.shared = shared;
         this.mark = StandInMark.of(dataDirectory);
     }
@@ -85,6 +84,7 @@ final class Succession {
             while (!knowsAnswers() && mark.isTaken()) {
                 Thread.sleep(LOOK_AGAIN);
             }
+            awaitFeatureHealthChecks();
             while (rest.startBesideStandIn() instanceof RestServer.Started.Refused(String why)) {
                 LOG.error("{}", why);
                 Thread.sleep(BIND_AGAIN);
@@ -97,11 +97,20 @@ final class Succession {
         }
     }
 
+    /// A feature that hangs or has failed delays the API only for a limited time.
+    private void awaitFeatureHealthChecks() throws InterruptedException {
+        Monotonic deadline = shared.clock.now().plus(FEATURE_TIMEOUT);
+        while (!shared.featureHealth.areSettled()
+                && mark.isTaken()
+                && shared.clock.now().isBefore(deadline)) {
+            Thread.sleep(LOOK_AGAIN);
+        }
+    }
+
     private boolean knowsAnswers() {
         Snapshot last = shared.snapshots.latest();
         return last != null
                 && last.self() != null
-                && !poolers.isBeingAdopted()
                 && !(last.lease() instanceof LeaderLease.FormerLife)
                 && (last.postgres().isDown()
                         || HealthFacts.recentStatus(shared.probe.latest(), shared.clock.now())

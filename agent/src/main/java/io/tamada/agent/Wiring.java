@@ -2,6 +2,7 @@ package io.tamada.agent;
 
 import io.tamada.agent.feature.AgentServices;
 import io.tamada.agent.feature.FeatureHost;
+import io.tamada.agent.feature.PlannedStopHooks;
 import io.tamada.agent.guard.Guard;
 import io.tamada.agent.release.ReleaseOrder;
 import io.tamada.agent.release.ReleaseWatch;
@@ -37,10 +38,6 @@ import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.observability.events.EventKeeper;
 import io.tamada.features.observability.monitoring.AgentMonitoring;
-import io.tamada.features.pooler.NodePoolers;
-import io.tamada.features.pooler.PlannedPause;
-import io.tamada.features.pooler.PoolerPeers;
-import io.tamada.features.pooler.PoolerRequests;
 import io.tamada.node.DepartureCheck;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebQuestions;
@@ -51,7 +48,6 @@ import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
-import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.settings.PostgresSettings;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.peer.HttpPeerProbe;
@@ -95,8 +91,7 @@ public final class Wiring {
     private final AgentJournal journal;
     private final AgentMonitoring monitoring;
     private final LateControlStore control = new LateControlStore();
-    private final NodePoolers poolers;
-    private final PlannedPause pause;
+    private final PlannedStopHooks stopHooks;
     private final RestServer rest;
     private final Succession succession;
     private final ReleaseWatch release;
@@ -149,7 +144,6 @@ public final class Wiring {
                         shared::isRestarting,
                         shared::mayWrite);
         WebQuestions members = new WebQuestions(SettingsMapping.peers(settings));
-        PooledServer server = postgres.pooled();
         this.features =
                 FeatureHost.load(
                         new AgentServices(
@@ -157,21 +151,15 @@ public final class Wiring {
                                 shared::rest,
                                 shared.snapshots,
                                 shared.clock,
-                                new LocalInstance(
-                                        server.settings(), server.sessions(), postgres.processes()),
-                                members));
+                                LocalInstance.of(postgres),
+                                members,
+                                shared.featureHealth));
+        this.stopHooks =
+                new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
         this.journal = new AgentJournal(beside, shared.clock, members);
-        this.poolers = new NodePoolers(shared.settings, postgres.pooled(), shared.clock);
-        PoolerPeers poolerPeers = new PoolerPeers(members, shared::rest);
-        this.pause =
-                new PlannedPause(
-                        settings.name(),
-                        poolerPeers,
-                        postgres.pooled(),
-                        shared.clock,
-                        shared.waker::wake);
         this.monitoring =
-                new AgentMonitoring(shared.settings, shared.clock, journal.why().terms(), poolers);
+                new AgentMonitoring(
+                        shared.settings, shared.clock, journal.why().terms(), features::metrics);
         this.record =
                 new ClusterRecordFile(
                         beside,
@@ -186,11 +174,11 @@ public final class Wiring {
                         journal,
                         monitoring,
                         features,
-                        new PoolerRequests(poolers, pause, poolerPeers, shared.snapshots),
+                        stopHooks,
                         control,
                         this::readAgain,
                         node);
-        this.succession = new Succession(shared, data, poolers);
+        this.succession = new Succession(shared, data);
         this.release = new ReleaseWatch(Fences.guardDirectory(settings), this::releaseOrder);
     }
 
@@ -325,7 +313,7 @@ public final class Wiring {
                         () -> !(postgres.observe().directory() instanceof DataDirectory.Empty));
         Fences fences = new Fences(settings, postgres, shared, this::guardStruck);
         HaLoop turns =
-                new LoopParts(settings, shared, postgres, record, journal, peers, pause)
+                new LoopParts(settings, shared, postgres, record, journal, peers, stopHooks)
                         .loop(store(etcd, name), fences.ladder(), profile.identity());
         loop = turns;
         if (stopping) {
@@ -341,9 +329,8 @@ public final class Wiring {
             } else if (exit.code() != 0) {
                 Critical.say(Wiring.class, exit.reason());
             }
-            // They stay where the server does: for a successor, and in pause.
+            // PostgreSQL keeps running for the next agent, and in a paused cluster.
             if (exit.code() != Succession.EXIT_CODE && !shared.isPaused()) {
-                poolers.stop();
                 features.close(CloseReason.SERVER_STOPPED);
                 postgres.archiveBeforeExit();
             } else {
@@ -431,8 +418,6 @@ public final class Wiring {
         shared.wakeDeadman();
         tellServer(snapshot);
         features.publish(snapshot);
-        poolers.observed(snapshot);
-        pause.observed(snapshot);
         journal.observed(snapshot);
         monitoring.observed(snapshot);
         release.observed(snapshot, postgres.processes().postmaster());

@@ -7,7 +7,6 @@ import io.tamada.cli.change.EditConfigCommand;
 import io.tamada.cli.change.FlushCommand;
 import io.tamada.cli.change.LeaderCommand;
 import io.tamada.cli.change.PauseCommand;
-import io.tamada.cli.change.PoolingCommand;
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.cli.change.ReloadCommand;
 import io.tamada.cli.change.RemoveCommand;
@@ -88,7 +87,6 @@ public final class CommandLines {
                 PauseCommand.Off.class,
                 RestartCommand.class,
                 RestartAgentCommand.class,
-                PoolingCommand.class,
                 DrillCommand.class,
                 ReloadCommand.class,
                 ReinitCommand.class);

@@ -39,7 +39,6 @@ import io.tamada.postgres.operation.ServerStart;
 import io.tamada.postgres.operation.ServerStop;
 import io.tamada.postgres.operation.StatusChanges;
 import io.tamada.postgres.operation.UnarchivedWal;
-import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.server.Inspection;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.InstanceProcesses;
@@ -412,7 +411,11 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         return new Inspection(instance);
     }
 
-    public PooledServer pooled() {
-        return new PooledServer(settings, instance.sessions());
+    public PostgresSettings settings() {
+        return settings;
+    }
+
+    public Sessions sessions() {
+        return instance.sessions();
     }
 }

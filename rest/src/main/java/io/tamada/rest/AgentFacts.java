@@ -1,6 +1,7 @@
 package io.tamada.rest;
 
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.rest.health.FeatureHealthChecks;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,7 +25,7 @@ public record AgentFacts(
         IntFunction<List<String>> events,
         Why why,
         Monitoring monitoring,
-        PoolerApi poolers) {
+        FeatureHealthChecks featureHealth) {
 
     /// What explains the present.
     ///

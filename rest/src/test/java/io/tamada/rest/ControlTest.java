@@ -160,7 +160,6 @@ class ControlTest {
         "POST,/restart",
         "POST,/reload",
         "POST,/reinitialize",
-        "POST,/pooler",
         "POST,/failsafe",
         "POST,/ui/forward",
         "DELETE,/restart",

@@ -300,7 +300,7 @@ class RestServerTest {
     @CsvSource({
         "POST, /config, 'get, head, options, patch, put'",
         "GET, /switchover, 'post, delete'",
-        "PUT, /pooler, 'get, head, options, post'",
+        "PUT, /pooler/read-only, 'get, head, options'",
         "POST, /replica, 'get, head, options'"
     })
     void aPathNamesItsMethods(String method, String path, String allowed) throws IOException {

@@ -50,6 +50,7 @@ import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.control.PageRequests;
 import io.tamada.rest.control.RestartSchedule;
 import io.tamada.rest.control.StartCheck;
+import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import java.time.Duration;
@@ -401,9 +402,11 @@ public final class World implements TimeSource {
                 () -> reloads++,
                 restarts,
                 new PageRequests(snapshots, new WebQuestions(), () -> "{\"agent_log\":[]}"),
-                new NoPoolers(),
+                (_, _) -> "",
                 _ -> {});
     }
+
+    public final FeatureHealthChecks featureHealth = new FeatureHealthChecks();
 
     public ReadApi api() {
         return new ReadApi(
@@ -425,6 +428,6 @@ public final class World implements TimeSource {
                                 () -> Instant.parse("2026-01-02T03:00:00Z"),
                                 () -> terms),
                         monitoring,
-                        new NoPoolers()));
+                        featureHealth));
     }
 }

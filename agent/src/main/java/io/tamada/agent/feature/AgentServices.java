@@ -6,6 +6,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.health.FeatureHealthChecks;
 import java.util.function.Supplier;
 
 /// The parts of the agent that all features share.
@@ -15,4 +16,5 @@ public record AgentServices(
         SnapshotBoard snapshots,
         TimeSource clock,
         LocalInstance server,
-        WebQuestions http) {}
+        WebQuestions http,
+        FeatureHealthChecks healthChecks) {}

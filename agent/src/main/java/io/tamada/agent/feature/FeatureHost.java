@@ -15,10 +15,12 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.FeatureProvider;
-import io.tamada.features.api.FeatureReport;
-import io.tamada.features.api.FeatureReport.FeatureCheck;
-import io.tamada.features.api.FeatureReport.FeatureState;
 import io.tamada.features.api.RunningFeatures;
+import io.tamada.rest.status.FeatureReport;
+import io.tamada.rest.status.FeatureReport.CheckGrade;
+import io.tamada.rest.status.FeatureReport.FeatureCheck;
+import io.tamada.rest.status.FeatureReport.FeatureState;
+import io.tamada.rest.status.FeatureReports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs all features of the agent. No method of this class executes code of a feature on the
 /// calling thread. Only [#reports], [#metrics] and [#close] wait for the features, and only for a
 /// limited time.
-public final class FeatureHost implements RunningFeatures {
+public final class FeatureHost implements RunningFeatures, FeatureReports {
 
     private final List<HostedFeature> features;
     private final FeatureTimeouts timeouts;
@@ -96,6 +98,10 @@ public final class FeatureHost implements RunningFeatures {
         features.forEach(feature -> feature.context().keyChanged(key));
     }
 
+    List<HostedFeature> hosted() {
+        return features;
+    }
+
     private void post(Delivery delivery) {
         features.forEach(feature -> feature.post(delivery));
     }
@@ -112,6 +118,7 @@ public final class FeatureHost implements RunningFeatures {
     }
 
     /// Asks all features concurrently for their checks and their status.
+    @Override
     public List<FeatureReport> reports() {
         List<Supplier<FeatureReport>> pending = features.stream().map(FeatureHost::ask).toList();
         return pending.stream()
@@ -144,10 +151,16 @@ public final class FeatureHost implements RunningFeatures {
                 hosted.supervisor().name(),
                 state,
                 state == FeatureState.RUNNING && all.count(Diagnosis.Grade.FAIL) == 0,
-                all.findings().stream()
-                        .map(it -> new FeatureCheck(it.grade(), it.about(), it.text(), it.cure()))
-                        .toList(),
+                all.findings().stream().map(FeatureHost::check).toList(),
                 status == null || status.isNull() ? null : status);
+    }
+
+    private static FeatureCheck check(Diagnosis.Finding finding) {
+        return new FeatureCheck(
+                CheckGrade.valueOf(finding.grade().name()),
+                finding.about(),
+                finding.text(),
+                finding.cure());
     }
 
     /// Returns the features' metrics in the text format of Prometheus. The metrics of a feature

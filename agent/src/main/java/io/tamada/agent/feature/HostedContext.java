@@ -12,6 +12,7 @@ import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,6 +135,11 @@ final class HostedContext implements FeatureContext {
     @Override
     public FeatureThreads threads() {
         return threads;
+    }
+
+    @Override
+    public FeatureHealthChecks healthChecks() {
+        return agent.healthChecks();
     }
 
     @Override

@@ -8,9 +8,9 @@ import io.tamada.agent.feature.FeatureMailbox.SnapshotDelivery;
 import io.tamada.agent.feature.FeatureMailbox.StartDelivery;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureProvider;
-import io.tamada.features.api.FeatureReport.FeatureState;
 import io.tamada.features.api.FeatureThreads.BackgroundTask;
 import io.tamada.features.api.RunningFeatures;
+import io.tamada.rest.status.FeatureReport.FeatureState;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -31,7 +31,7 @@ final class HostedFeature {
     private final Thread thread;
     private volatile @Nullable Feature feature;
     private volatile FeatureState state = FeatureState.STARTING;
-    private volatile boolean hasObserved;
+    private boolean hasObserved;
     private boolean startWasCalled;
 
     /// @param label names the feature until its provider has been instantiated.
@@ -72,11 +72,6 @@ final class HostedFeature {
     /// Returns the feature if it has been started and is not closed.
     @Nullable Feature running() {
         return state == FeatureState.RUNNING ? feature : null;
-    }
-
-    /// Whether the feature has observed a snapshot, or never will.
-    boolean isInitialized() {
-        return hasObserved || state == FeatureState.FAILED;
     }
 
     /// Never blocks.

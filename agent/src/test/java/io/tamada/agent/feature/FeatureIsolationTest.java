@@ -12,8 +12,8 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.FeatureContext;
-import io.tamada.features.api.FeatureReport;
-import io.tamada.features.api.FeatureReport.FeatureCheck;
+import io.tamada.rest.status.FeatureReport;
+import io.tamada.rest.status.FeatureReport.FeatureCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +198,7 @@ class FeatureIsolationTest {
 
         FeatureCheck problem = awaitProblem(host).getFirst();
 
-        assertThat(problem.grade()).isEqualTo(Diagnosis.Grade.FAIL);
+        assertThat(problem.grade()).isEqualTo(FeatureReport.CheckGrade.FAIL);
         assertThat(problem.subject()).isEqualTo("feature faulty");
         assertThat(problem.message())
                 .startsWith(activity + " failed with java.lang.StackOverflowError")

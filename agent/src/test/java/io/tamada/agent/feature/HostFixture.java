@@ -11,11 +11,12 @@ import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
-import io.tamada.features.api.FeatureReport;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.server.InstanceProcesses;
+import io.tamada.rest.health.FeatureHealthChecks;
+import io.tamada.rest.status.FeatureReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -72,7 +73,8 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                         server.settings(),
                                         server.sessions(),
                                         new InstanceProcesses(server.settings().dataDirectory())),
-                                new WebQuestions()),
+                                new WebQuestions(),
+                                new FeatureHealthChecks()),
                         TIMEOUTS);
         host.start();
         return host;

@@ -20,12 +20,11 @@ import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
-import io.tamada.features.api.FeatureReport;
 import io.tamada.features.api.InstalledFeatures;
-import io.tamada.features.pooler.MemberPooler;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeAnswer;
 import io.tamada.node.NodeVolume;
+import io.tamada.rest.status.FeatureReport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -88,12 +87,6 @@ public final class DoctorCommand extends StoreCommand {
         if (view != null) {
             LeaderChange change = LeaderChangeReader.read(settings, scope, view);
             cluster(settings, scope, view, change, diagnosis);
-            if (view.config() != null && view.config().pooling().enabled()) {
-                PoolerChecks.check(
-                        MemberPooler.ask(new MemberApi(settings), view.members()),
-                        agent == null ? null : agent.postgresql().dataDirectory(),
-                        diagnosis);
-            }
             FeatureChecks.cluster(
                     InstalledFeatures.providers(),
                     new DoctorContext(view, new MemberApi(settings), agent),

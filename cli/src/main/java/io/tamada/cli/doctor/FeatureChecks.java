@@ -5,11 +5,11 @@ import io.tamada.command.StoreOptions;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.FeatureProvider;
-import io.tamada.features.api.FeatureReport;
-import io.tamada.features.api.FeatureReport.FeatureCheck;
-import io.tamada.features.api.FeatureReport.FeatureList;
-import io.tamada.features.api.FeatureReport.FeatureState;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.status.FeatureReport;
+import io.tamada.rest.status.FeatureReport.FeatureCheck;
+import io.tamada.rest.status.FeatureReport.FeatureList;
+import io.tamada.rest.status.FeatureReport.FeatureState;
 import java.io.IOException;
 import java.util.List;
 
@@ -27,7 +27,7 @@ final class FeatureChecks {
             for (FeatureCheck check : feature.checks()) {
                 diagnosis.add(
                         new Diagnosis.Finding(
-                                check.grade(),
+                                Diagnosis.Grade.valueOf(check.grade().name()),
                                 member + " " + check.subject(),
                                 check.message(),
                                 check.hint()));

@@ -16,7 +16,7 @@ import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.rest.PoolerApi;
+import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.StandIn;
 import java.io.IOException;
@@ -24,6 +24,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -157,11 +158,12 @@ final class AgentSwap {
                                                         .toLowerCase(Locale.ROOT)
                                                         .replace('_', '-'))
                                 .isGood());
-        Set<PoolerApi.Access> poolers = EnumSet.allOf(PoolerApi.Access.class);
-        poolers.removeIf(access -> !api.get(self, access.path()).isGood());
+        Set<String> featurePaths = new HashSet<>(FeatureHealthChecks.PATHS);
+        featurePaths.removeIf(path -> !api.get(self, path).isGood());
         try {
             StandIn standIn =
-                    new StandIn(SettingsMapping.rest(settings, Version.text()), healthy, poolers);
+                    new StandIn(
+                            SettingsMapping.rest(settings, Version.text()), healthy, featurePaths);
             String url =
                     "%s://127.0.0.1:%d"
                             .formatted(

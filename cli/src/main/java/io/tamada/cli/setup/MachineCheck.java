@@ -8,12 +8,12 @@ import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.features.pooler.PgBouncerRelease;
+import io.tamada.features.pooler.PoolerAccess;
 import io.tamada.node.etcd.EtcdProgram;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.rest.PoolerApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +153,7 @@ final class MachineCheck {
         Path directory =
                 PostgresSettings.beside(plan.data())
                         .resolve("pooler")
-                        .resolve(PoolerApi.Access.READ_WRITE.word());
+                        .resolve(PoolerAccess.READ_WRITE.word());
         PathCheck.socket("PgBouncer", directory, plan.options().poolerPort);
         try {
             var _ = PgBouncerRelease.find(null);

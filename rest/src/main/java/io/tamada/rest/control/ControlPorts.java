@@ -6,7 +6,6 @@ import io.tamada.core.order.OrderBoard;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.TimeSource;
-import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,5 +30,5 @@ public record ControlPorts(
         Runnable reload,
         RestartSchedule restarts,
         PageRequests page,
-        PoolerApi poolers,
+        PlannedStopReport stopReport,
         Consumer<Author> onCommand) {}

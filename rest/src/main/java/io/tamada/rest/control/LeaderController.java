@@ -28,7 +28,7 @@ final class LeaderController {
                         new LeaderRequests.Ports(
                                 ports.store(),
                                 ports.peers(),
-                                ports.poolers(),
+                                ports.stopReport(),
                                 ports.snapshots(),
                                 new Waiting(ports.time())));
         this.startWarning =

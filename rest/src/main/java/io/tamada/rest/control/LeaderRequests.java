@@ -16,7 +16,6 @@ import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.platform.runtime.WrittenMoment;
-import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -42,7 +41,7 @@ final class LeaderRequests {
     record Ports(
             ControlStore store,
             PeerProbe peers,
-            PoolerApi poolers,
+            PlannedStopReport stopReport,
             SnapshotBoard snapshots,
             Waiting waits) {}
 
@@ -233,8 +232,9 @@ final class LeaderRequests {
         return stopped == null || wanted.action() == Action.FAILOVER
                 ? reply
                 : reply.followedBy(
-                        ports.poolers()
-                                .story(stopped, Duration.ofNanos(System.nanoTime() - sentNanos)));
+                        ports.stopReport()
+                                .describe(
+                                        stopped, Duration.ofNanos(System.nanoTime() - sentNanos)));
     }
 
     /// Looks at the store until another member leads or the request is gone.

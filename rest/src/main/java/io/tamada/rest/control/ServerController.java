@@ -28,7 +28,7 @@ final class ServerController {
                         new Waiting(ports.time()),
                         ports.wake(),
                         ports.restarts(),
-                        ports.poolers(),
+                        ports.stopReport(),
                         ports.startCheck());
     }
 

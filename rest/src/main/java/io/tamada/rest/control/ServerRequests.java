@@ -14,7 +14,6 @@ import io.tamada.core.order.OrderBoard.Ticket;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Durations;
-import io.tamada.rest.PoolerApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -46,7 +45,7 @@ final class ServerRequests {
     private final Waiting waits;
     private final Runnable wake;
     private final RestartSchedule planned;
-    private final PoolerApi poolers;
+    private final PlannedStopReport stopReport;
     private final StartCheck startCheck;
 
     ServerRequests(
@@ -56,10 +55,10 @@ final class ServerRequests {
             Waiting waits,
             Runnable wake,
             RestartSchedule planned,
-            PoolerApi poolers,
+            PlannedStopReport stopReport,
             StartCheck startCheck) {
         this.startCheck = startCheck;
-        this.poolers = poolers;
+        this.stopReport = stopReport;
         this.planned = planned;
         this.snapshots = snapshots;
         this.orders = orders;
@@ -114,7 +113,7 @@ final class ServerRequests {
                 };
         return now.self() == null
                 ? reply
-                : reply.followedBy(poolers.story(now.self(), ticket.at().until(time.now())));
+                : reply.followedBy(stopReport.describe(now.self(), ticket.at().until(time.now())));
     }
 
     /// Runs the trial start. A server that is down has nothing to lose, and a check without a

@@ -1,6 +1,6 @@
 package io.tamada.rest.http;
 
-import io.tamada.rest.PoolerApi;
+import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ sealed interface HealthPath {
 
     record OfServer(HealthCheck check) implements HealthPath {}
 
-    record OfPooler(PoolerApi.Access access) implements HealthPath {}
+    record OfFeature(String path) implements HealthPath {}
 
     /// Returns null if the path is not that of a health check.
     static @Nullable HealthPath of(Target target) {
@@ -29,8 +29,7 @@ sealed interface HealthPath {
             case "/health" -> new OfServer(HealthCheck.HEALTH);
             case "/liveness" -> new OfServer(HealthCheck.LIVENESS);
             case "/readiness" -> new OfServer(HealthCheck.READINESS);
-            case "/pooler" -> new OfPooler(PoolerApi.Access.READ_WRITE);
-            case "/pooler/read-only" -> new OfPooler(PoolerApi.Access.READ_ONLY);
+            case String path when FeatureHealthChecks.PATHS.contains(path) -> new OfFeature(path);
             default -> null;
         };
     }

@@ -18,11 +18,11 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
-import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.document.DocumentHeader;
 import io.tamada.rest.document.MetricsDocument;
 import io.tamada.rest.document.StatusFacts;
+import io.tamada.rest.health.FeatureHealthChecks.PublishedHealth;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.health.HealthFacts;
 import io.tamada.rest.health.HealthFacts.LeaseCover;
@@ -100,10 +100,10 @@ public final class ReadApi {
     Answer health(HealthPath path, Target target) {
         return switch (path) {
             case HealthPath.OfServer(var check) -> health(check, target, moment().health());
-            case HealthPath.OfPooler(var access) -> {
-                PoolerApi.Health health = agent.poolers().health(access);
+            case HealthPath.OfFeature(var featurePath) -> {
+                PublishedHealth health = agent.featureHealth().get(featurePath);
                 yield Answer.json(
-                        health.takesClients() ? 200 : 503,
+                        health.healthy() ? 200 : 503,
                         health.json().getBytes(StandardCharsets.UTF_8));
             }
         };

@@ -20,7 +20,6 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.tamada.platform.tls.TlsFileException;
-import io.tamada.rest.PoolerApi;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.health.HealthParameters;
@@ -43,17 +42,18 @@ public final class StandIn implements AutoCloseable {
 
     private final RestSettings settings;
     private final Set<HealthCheck> healthy;
-    private final Set<PoolerApi.Access> poolers;
+    private final Set<String> featurePaths;
     private final EventLoopGroup thread;
     private final ServerBootstrap server;
     private final Map<String, Channel> listeners = new HashMap<>();
 
     /// @param healthy the checks to which the agent has said 200.
-    public StandIn(RestSettings settings, Set<HealthCheck> healthy, Set<PoolerApi.Access> poolers)
+    /// @param featurePaths the health checks of features to which the agent has said 200.
+    public StandIn(RestSettings settings, Set<HealthCheck> healthy, Set<String> featurePaths)
             throws TlsFileException {
         ReloadingTls tls = settings.tls() == null ? null : new ReloadingTls(settings.tls());
         this.settings = settings;
-        this.poolers = Set.copyOf(poolers);
+        this.featurePaths = Set.copyOf(featurePaths);
         this.healthy = Set.copyOf(healthy);
         this.thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         this.server =
@@ -105,8 +105,8 @@ public final class StandIn implements AutoCloseable {
     private boolean isHealthy(String uri) {
         Target target = Target.parse(uri);
         HealthPath path = target == null ? null : HealthPath.of(target);
-        if (path instanceof HealthPath.OfPooler(var access)) {
-            return poolers.contains(access);
+        if (path instanceof HealthPath.OfFeature(var featurePath)) {
+            return featurePaths.contains(featurePath);
         }
         if (target == null || !(path instanceof HealthPath.OfServer(var check))) {
             return false;

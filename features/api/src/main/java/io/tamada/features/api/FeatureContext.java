@@ -7,6 +7,7 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,9 @@ public interface FeatureContext {
 
     /// Starts and schedules background work.
     FeatureThreads threads();
+
+    /// Receives the results of the feature's health checks, which proxies poll.
+    FeatureHealthChecks healthChecks();
 
     /// The other features of this agent.
     RunningFeatures features();

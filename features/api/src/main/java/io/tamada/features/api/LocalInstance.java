@@ -1,5 +1,6 @@
 package io.tamada.features.api;
 
+import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.PostgresSettings;
@@ -9,4 +10,9 @@ import io.tamada.postgres.settings.PostgresSettings;
 ///
 /// @param sessions opens SQL connections.
 public record LocalInstance(
-        PostgresSettings settings, Sessions sessions, InstanceProcesses processes) {}
+        PostgresSettings settings, Sessions sessions, InstanceProcesses processes) {
+
+    public static LocalInstance of(LinuxPostgresControl postgres) {
+        return new LocalInstance(postgres.settings(), postgres.sessions(), postgres.processes());
+    }
+}

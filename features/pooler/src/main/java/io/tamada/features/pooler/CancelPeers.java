@@ -3,7 +3,6 @@ package io.tamada.features.pooler;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
-import io.tamada.rest.PoolerApi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ record CancelPeers(int ownId, SortedMap<Integer, HostPort> addresses) {
     private static final int LARGEST_ID = 16_383;
 
     /// A member whose key has expired stays in the list, so that its failure causes no reload.
-    CancelPeers updated(List<Member> members, MemberName self, PoolerApi.Access access) {
+    CancelPeers updated(List<Member> members, MemberName self, PoolerAccess access) {
         Map<MemberName, Integer> ids = ids(members, self);
         SortedMap<Integer, HostPort> next = new TreeMap<>(addresses);
         for (Member member : members) {
@@ -35,7 +34,7 @@ record CancelPeers(int ownId, SortedMap<Integer, HostPort> addresses) {
                             ? HostPort.ofUrl(member.proxyUrl(), 0)
                             : null;
             if (pooler != null) {
-                int port = pooler.port() + (access == PoolerApi.Access.READ_ONLY ? 1 : 0);
+                int port = pooler.port() + (access == PoolerAccess.READ_ONLY ? 1 : 0);
                 next.put(ids.getOrDefault(member.name(), 0), new HostPort(pooler.host(), port));
             }
         }

@@ -3,7 +3,6 @@ package io.tamada.features.pooler;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
-import io.tamada.rest.PoolerApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param status null where the agent does not answer, or runs no poolers: a Patroni, an older
 ///     Tamada.
-public record MemberPooler(Member member, PoolerApi.Access access, @Nullable PoolStatus status) {
+record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus status) {
 
-    public static List<MemberPooler> ask(MemberApi api, List<Member> members) {
+    static List<MemberPooler> ask(MemberApi api, List<Member> members) {
         return members.stream()
                 .flatMap(
                         member ->
-                                Stream.of(PoolerApi.Access.values())
+                                Stream.of(PoolerAccess.values())
                                         .map(
                                                 access ->
                                                         new MemberPooler(
@@ -37,7 +36,7 @@ public record MemberPooler(Member member, PoolerApi.Access access, @Nullable Poo
 
     /// Returns one line for each member that could not run its poolers. A member that does not
     /// answer, or runs a release without this check, is not listed.
-    public static List<String> missingRequirements(MemberApi api, List<Member> members) {
+    static List<String> missingRequirements(MemberApi api, List<Member> members) {
         List<String> missing = new ArrayList<>();
         for (Member member : members.stream().filter(Member::isTamada).toList()) {
             JsonNode answer =
@@ -49,7 +48,7 @@ public record MemberPooler(Member member, PoolerApi.Access access, @Nullable Poo
         return missing;
     }
 
-    public static List<String> warnings(List<MemberPooler> poolers) {
+    static List<String> warnings(List<MemberPooler> poolers) {
         List<PoolStatus> statuses =
                 poolers.stream().map(MemberPooler::status).filter(Objects::nonNull).toList();
         List<String> warnings = new ArrayList<>();
@@ -63,19 +62,19 @@ public record MemberPooler(Member member, PoolerApi.Access access, @Nullable Poo
         return warnings.stream().distinct().toList();
     }
 
-    public String name() {
+    String name() {
         return member.name() + " " + access.word() + " pooler";
     }
 
-    public boolean isIn(PoolStatus.State state) {
+    boolean isIn(PoolStatus.State state) {
         return status != null && status.state() == state && status.trouble().isEmpty();
     }
 
-    public String trouble() {
+    String trouble() {
         return status == null ? "its agent does not answer, or knows no poolers" : status.trouble();
     }
 
-    public long clients() {
+    long clients() {
         return status == null ? 0 : status.clients();
     }
 }

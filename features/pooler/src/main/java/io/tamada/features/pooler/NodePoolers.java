@@ -6,13 +6,15 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.FeatureThreads;
 import io.tamada.platform.runtime.Waker;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.pooler.ServerWatch;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.rest.PoolerApi;
+import io.tamada.rest.health.FeatureHealthChecks;
+import io.tamada.rest.health.FeatureHealthChecks.PublishedHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The two poolers of this node. Nothing runs before pooling is turned on; from then on threads of
-/// their own follow the turns of the loop.
-public final class NodePoolers {
+/// The two poolers of this node. No thread runs before pooling is turned on. From then on, one
+/// thread prepares the configuration, and one thread for each pooler applies the latest snapshot.
+final class NodePoolers {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodePoolers.class);
     private static final Duration AT_REST = Duration.ofSeconds(5);
@@ -36,48 +38,48 @@ public final class NodePoolers {
 
     private final Path directory;
     private final TimeSource clock;
+    private final FeatureThreads background;
+    private final FeatureHealthChecks healthChecks;
     private final PoolerSetup setup;
     private final Waker setupWaker = new Waker();
     private final List<Follower> followers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile @Nullable Snapshot turn;
 
-    public NodePoolers(Supplier<AgentSettings> settings, PooledServer server, TimeSource clock) {
-        this(settings, server, PoolerSetup.localServer(server), clock);
-    }
-
     NodePoolers(
             Supplier<AgentSettings> settings,
             PooledServer server,
             PoolerSetup.LocalServer local,
-            TimeSource clock) {
+            TimeSource clock,
+            FeatureThreads background,
+            FeatureHealthChecks healthChecks) {
+        this.background = background;
+        this.healthChecks = healthChecks;
         this.directory = server.settings().stateDirectory().resolve("pooler");
         this.clock = clock;
         this.setup = new PoolerSetup(settings, server.settings(), local, directory);
         int port = settings.get().tamada().pooler().port();
-        for (PoolerApi.Access access : PoolerApi.Access.values()) {
+        for (PoolerAccess access : PoolerAccess.values()) {
             followers.add(new Follower(access, settings.get().name(), port++, server.sessions()));
         }
+        followers.forEach(follower -> follower.publish(true));
     }
 
-    /// Called by the loop's thread, after each turn.
-    public void observed(Snapshot now) {
-        if (now.view() == null) {
-            return;
+    void observed(Snapshot now) {
+        if (now.view() != null) {
+            follow(now);
         }
+        followers.forEach(Follower::publishHealth);
+    }
+
+    private void follow(Snapshot now) {
         boolean isNew = turn == null || !turn.config().equals(now.config());
         boolean mayRun =
                 now.config().pooling().enabled() || (turn == null && Files.exists(directory));
         turn = now;
         if (threads.isEmpty() && mayRun) {
-            threads.add(Thread.ofPlatform().name("pooler-setup").daemon().start(this::keepSetUp));
-            followers.forEach(
-                    follower ->
-                            threads.add(
-                                    Thread.ofPlatform()
-                                            .name("pooler")
-                                            .daemon()
-                                            .start(follower::run)));
+            threads.add(background.repeat("pooler-setup", Duration.ZERO, this::refreshSetup));
+            followers.forEach(follower -> threads.add(background.start("pooler", follower::run)));
         }
         wake();
         if (isNew || setup.config() == null) {
@@ -85,15 +87,12 @@ public final class NodePoolers {
         }
     }
 
-    private void keepSetUp() {
+    private void refreshSetup() throws InterruptedException {
         try {
-            while (true) {
-                setup.refresh(Objects.requireNonNull(turn));
-                wake();
-                var _ = setupWaker.sleep(PoolerSetup.AGAIN_AFTER);
-            }
-        } catch (InterruptedException ending) {
-            Thread.currentThread().interrupt();
+            setup.refresh(Objects.requireNonNull(turn));
+        } finally {
+            wake();
+            var _ = setupWaker.sleep(PoolerSetup.AGAIN_AFTER);
         }
     }
 
@@ -118,28 +117,13 @@ public final class NodePoolers {
                 .toList();
     }
 
-    public PoolStatus status(PoolerApi.Access access) {
-        return (access == PoolerApi.Access.READ_WRITE ? followers.getFirst() : followers.getLast())
+    PoolStatus status(PoolerAccess access) {
+        return (access == PoolerAccess.READ_WRITE ? followers.getFirst() : followers.getLast())
                 .status;
     }
 
-    /// Whether a pooler runs of which this agent cannot say yet how it is.
-    public boolean isBeingAdopted() {
-        Snapshot now = turn;
-        return now != null
-                && now.config().pooling().enabled()
-                && followers.stream()
-                        .anyMatch(
-                                follower ->
-                                        follower.status.state() == PoolStatus.State.OFF
-                                                || (follower.status.version().isEmpty()
-                                                        && follower.bouncer
-                                                                .companion()
-                                                                .isRunning()));
-    }
-
-    /// Ends both, and every session through them. Without this they outlive the agent.
-    public void stop() throws InterruptedException {
+    /// Stops both poolers, which disconnects their clients. Otherwise they survive the agent.
+    void stop() throws InterruptedException {
         for (Thread thread : threads) {
             thread.interrupt();
             var _ = thread.join(IN_TROUBLE);
@@ -153,6 +137,7 @@ public final class NodePoolers {
     private final class Follower {
 
         private final Waker waker = new Waker();
+        private final PoolerAccess access;
         private final PgBouncer bouncer;
         private final Pool pool;
         private volatile PoolStatus status;
@@ -160,8 +145,11 @@ public final class NodePoolers {
                 PostgresSettings.Role.of(PoolerRole.NAME, null);
         private Monotonic figuresDue = clock.now();
         private boolean adopted;
+        private @Nullable PoolStatus published;
+        private String publishedJson = "";
 
-        Follower(PoolerApi.Access access, MemberName self, int port, Sessions sessions) {
+        Follower(PoolerAccess access, MemberName self, int port, Sessions sessions) {
+            this.access = access;
             bouncer = new PgBouncer(directory.resolve(access.word()), port);
             status = PoolStatus.without(PoolStatus.State.OFF, port, "");
             pool =
@@ -188,10 +176,11 @@ public final class NodePoolers {
                     try {
                         status = step(Objects.requireNonNull(turn));
                     } catch (IOException | RuntimeException failure) {
-                        // A thread that dies would end the agent, and the primary with it.
+                        // The health check reports the failure, and the next step tries again.
                         LOG.debug("{}", bouncer.name(), failure);
                         status = failing(String.valueOf(failure.getMessage()));
                     }
+                    publishHealth();
                     boolean rests =
                             status.state() != PoolStatus.State.PAUSED && status.trouble().isEmpty();
                     var _ = waker.sleep(rests ? AT_REST : IN_TROUBLE);
@@ -199,6 +188,28 @@ public final class NodePoolers {
             } catch (InterruptedException ending) {
                 pool.forget();
             }
+        }
+
+        /// The result is provisional while a pooler may be running whose state is not known yet.
+        synchronized void publishHealth() {
+            Snapshot now = turn;
+            publish(
+                    now != null
+                            && now.config().pooling().enabled()
+                            && (status.state() == PoolStatus.State.OFF
+                                    || (status.version().isEmpty()
+                                            && bouncer.companion().isRunning())));
+        }
+
+        synchronized void publish(boolean provisional) {
+            PoolStatus current = status;
+            if (!current.equals(published)) {
+                published = current;
+                publishedJson = current.json();
+            }
+            healthChecks.publish(
+                    access.path(),
+                    new PublishedHealth(current.takesClients(), provisional, publishedJson));
         }
 
         private PoolStatus step(Snapshot now) throws IOException, InterruptedException {

@@ -7,9 +7,9 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.order.PoolerPause;
-import io.tamada.core.port.Poolers;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.api.PlannedStopHook.PlannedStop;
 import io.tamada.postgres.pooler.LongTransactions;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.rest.control.Body;
@@ -18,15 +18,17 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Pauses the poolers of all members before this member's server is stopped, and tells afterwards
+/// Pauses the poolers of all members before this member's server is stopped, and reports afterwards
 /// what their clients have noticed.
-public final class PlannedPause implements Poolers {
+final class PlannedPause {
 
     private static final Logger LOG = LoggerFactory.getLogger(PlannedPause.class);
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(1);
@@ -43,42 +45,21 @@ public final class PlannedPause implements Poolers {
     private final PoolerPeers peers;
     private final LongTransactions transactions;
     private final TimeSource clock;
-    private final Runnable wake;
-    private volatile @Nullable Snapshot turn;
     private volatile @Nullable Attempt attempt;
     private volatile @Nullable PoolerPause answer;
 
-    /// @param wake wakes the loop.
-    public PlannedPause(
-            MemberName self,
-            PoolerPeers peers,
-            PooledServer server,
-            TimeSource clock,
-            Runnable wake) {
+    PlannedPause(MemberName self, PoolerPeers peers, PooledServer server, TimeSource clock) {
         this.self = self;
         this.peers = peers;
         this.transactions = new LongTransactions(server.settings(), server.sessions());
         this.clock = clock;
-        this.wake = wake;
     }
 
-    @Override
-    public void pause(Monotonic occasion, boolean abortTransactions) {
-        Snapshot now = turn;
-        if (now != null
-                && now.view() != null
-                && (attempt == null || !attempt.occasion.equals(occasion))) {
-            Attempt next =
-                    new Attempt(
-                            occasion,
-                            now.view().members().stream().filter(Member::isTamada).toList(),
-                            now.config().pooling().pauseBudget(),
-                            now.postgres().isPrimary(),
-                            abortTransactions,
-                            isRetry(occasion));
-            attempt = next;
-            Thread.ofPlatform().name("pooler-pause").daemon().start(next::run);
-        }
+    /// Answers as soon as the clients are paused, and returns when they have resumed.
+    void run(PlannedStop stop) {
+        Attempt next = new Attempt(stop, isRetry(stop.occasion()));
+        attempt = next;
+        next.run();
     }
 
     /// A request that waits makes an attempt every second, and only its first refusal is logged.
@@ -89,14 +70,8 @@ public final class PlannedPause implements Poolers {
                 && occasion.isBefore(last.at().plus(RETRY_WINDOW));
     }
 
-    @Override
-    public @Nullable PoolerPause observe() {
-        return answer;
-    }
-
-    /// Called by the loop's thread, after each turn.
-    public void observed(Snapshot now) {
-        turn = now;
+    /// Measures the phases of the latest pause.
+    void observed(Snapshot now) {
         Attempt last = attempt;
         if (last != null && now.postgres().isDown()) {
             last.ended("stop");
@@ -106,8 +81,8 @@ public final class PlannedPause implements Poolers {
         }
     }
 
-    /// Of the pause that was asked for within this time, once it has ended; empty when there was
-    /// none.
+    /// Waits for the pause that was requested within this time to end, and returns its summary. The
+    /// result is empty if there was no such pause.
     String story(Duration within) {
         Attempt last = attempt;
         return last == null || last.occasion.plus(within).plus(ANSWERS_WITHIN).isBefore(clock.now())
@@ -122,23 +97,23 @@ public final class PlannedPause implements Poolers {
         private final Duration budget;
         private final boolean leads;
         private final boolean abortTransactions;
+        private final Consumer<@Nullable String> answerLoop;
         private final boolean repeatsRefusal;
         private final CompletableFuture<String> story = new CompletableFuture<>();
         private final Map<String, Long> phases = new LinkedHashMap<>();
         private Monotonic phaseBegan;
 
-        Attempt(
-                Monotonic occasion,
-                List<Member> members,
-                Duration budget,
-                boolean leads,
-                boolean abortTransactions,
-                boolean repeatsRefusal) {
-            this.occasion = occasion;
-            this.members = members;
-            this.budget = budget;
-            this.leads = leads;
-            this.abortTransactions = abortTransactions;
+        Attempt(PlannedStop stop, boolean repeatsRefusal) {
+            Snapshot now = stop.snapshot();
+            this.occasion = stop.occasion();
+            this.members =
+                    Objects.requireNonNull(now.view()).members().stream()
+                            .filter(Member::isTamada)
+                            .toList();
+            this.budget = now.config().pooling().pauseBudget();
+            this.leads = now.postgres().isPrimary();
+            this.abortTransactions = stop.abortTransactions();
+            this.answerLoop = stop.answer();
             this.repeatsRefusal = repeatsRefusal;
             this.phaseBegan = occasion;
         }
@@ -151,7 +126,15 @@ public final class PlannedPause implements Poolers {
         }
 
         void run() {
-            String told = tell();
+            try {
+                report(tell());
+            } finally {
+                // Whoever waits for the summary must not wait for an attempt that has failed.
+                story.complete("");
+            }
+        }
+
+        private void report(String told) {
             if (told.startsWith(REFUSED) && repeatsRefusal) {
                 LOG.debug("{}", told);
             } else {
@@ -237,7 +220,7 @@ public final class PlannedPause implements Poolers {
 
         private void decide(@Nullable String refusal) {
             answer = new PoolerPause(occasion, clock.now(), refusal);
-            wake.run();
+            answerLoop.accept(refusal);
         }
 
         private ObjectNode step(String name) {

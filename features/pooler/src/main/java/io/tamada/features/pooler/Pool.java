@@ -6,7 +6,6 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.TargetWatch;
-import io.tamada.rest.PoolerApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ final class Pool {
         static final Waited NOT = new Waited(Duration.ZERO, 0);
     }
 
-    private final PoolerApi.Access access;
+    private final PoolerAccess access;
     private final MemberName self;
     private final PoolerProcess bouncer;
     private final TimeSource clock;
@@ -72,7 +71,7 @@ final class Pool {
 
     /// @param wake is called when [#follow] has new work.
     Pool(
-            PoolerApi.Access access,
+            PoolerAccess access,
             MemberName self,
             PoolerProcess bouncer,
             TimeSource clock,
@@ -101,13 +100,13 @@ final class Pool {
             pause(ttl.plus(OUTAGE), false);
         }
         PoolTarget next =
-                access == PoolerApi.Access.READ_WRITE
+                access == PoolerAccess.READ_WRITE
                         ? PoolTarget.of(access, view, self, Set.of())
                         : forReaders(view, ended);
         if (next != null && !next.equals(target)) {
             // Readers may finish what they do on a server that is still there.
             if (!bouncer.pointsAt(next.server())
-                    && (access == PoolerApi.Access.READ_WRITE || isGone(view))) {
+                    && (access == PoolerAccess.READ_WRITE || isGone(view))) {
                 dropDue = true;
                 if (pausedAt == null || planned) {
                     pause(ttl.plus(OUTAGE), false);

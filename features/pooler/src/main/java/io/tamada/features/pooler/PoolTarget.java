@@ -6,7 +6,6 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.rest.PoolerApi;
 import java.util.Comparator;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +21,9 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
     /// @param shunned members that take no readers just now, whatever they have published.
     /// @return null when there is nobody.
     static @Nullable PoolTarget of(
-            PoolerApi.Access access, ClusterView view, MemberName self, Set<MemberName> shunned) {
+            PoolerAccess access, ClusterView view, MemberName self, Set<MemberName> shunned) {
         Member leader = view.leaderMember();
-        boolean writes = access == PoolerApi.Access.READ_WRITE;
+        boolean writes = access == PoolerAccess.READ_WRITE;
         Member chosen =
                 writes
                         ? leader

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /// Sends `POST /pooler` to members, all at once.
-public record PoolerPeers(WebQuestions web, Supplier<RestSettings> rest) {
+record PoolerPeers(WebQuestions web, Supplier<RestSettings> rest) {
 
     /// @return the answers of those that have done it.
     Map<Member, JsonNode> ask(List<Member> members, ObjectNode request, Duration patience) {

@@ -4,19 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.Member;
-import io.tamada.rest.PoolerApi;
 import io.tamada.rest.control.Body;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers `/pooler`: the other end of [PlannedPause].
-public final class PoolerRequests implements PoolerApi {
+/// Runs the steps of a pause that the [PlannedPause] of a member requests with `POST /pooler`.
+final class PoolerRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerRequests.class);
 
@@ -24,19 +23,14 @@ public final class PoolerRequests implements PoolerApi {
     private final List<Pool> pools;
     private final PlannedPause planned;
     private final PoolerPeers peers;
-    private final SnapshotBoard snapshots;
-
-    public PoolerRequests(
-            NodePoolers poolers, PlannedPause planned, PoolerPeers peers, SnapshotBoard snapshots) {
-        this(poolers, poolers.pools(), planned, peers, snapshots);
-    }
+    private final Supplier<@Nullable Snapshot> snapshots;
 
     PoolerRequests(
             NodePoolers poolers,
             List<Pool> pools,
             PlannedPause planned,
             PoolerPeers peers,
-            SnapshotBoard snapshots) {
+            Supplier<@Nullable Snapshot> snapshots) {
         this.poolers = poolers;
         this.pools = pools;
         this.planned = planned;
@@ -44,14 +38,8 @@ public final class PoolerRequests implements PoolerApi {
         this.snapshots = snapshots;
     }
 
-    @Override
-    public PoolerApi.Health health(PoolerApi.Access access) {
-        PoolStatus status = poolers.status(access);
-        return new PoolerApi.Health(status.takesClients(), status.json());
-    }
-
-    @Override
-    public @Nullable ObjectNode step(ObjectNode request) {
+    /// Returns null if the request names no known step. A step may wait.
+    @Nullable ObjectNode step(ObjectNode request) {
         String member = request.path("member").asText();
         ObjectNode done =
                 switch (request.path("step").asText()) {
@@ -78,7 +66,7 @@ public final class PoolerRequests implements PoolerApi {
     }
 
     private PoolingSettings settings() {
-        Snapshot now = snapshots.latest();
+        Snapshot now = snapshots.get();
         return now == null ? PoolingSettings.OFF : now.config().pooling();
     }
 
@@ -119,8 +107,8 @@ public final class PoolerRequests implements PoolerApi {
         return Body.empty().put("clients", clients).put("waited_ms", millis);
     }
 
-    @Override
-    public String story(Member stopped, Duration within) {
+    /// Asks the stopped member for the summary of its pause, as lines to append to a response.
+    String story(Member stopped, Duration within) {
         if (!settings().pauses()) {
             return "";
         }

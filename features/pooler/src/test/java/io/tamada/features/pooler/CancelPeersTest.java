@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
-import io.tamada.rest.PoolerApi;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class CancelPeersTest {
 
     private static CancelPeers peers(CancelPeers before, String self, Member... members) {
-        return before.updated(List.of(members), new MemberName(self), PoolerApi.Access.READ_ONLY);
+        return before.updated(List.of(members), new MemberName(self), PoolerAccess.READ_ONLY);
     }
 
     /// The two names have the same hash code.

@@ -13,9 +13,11 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.features.api.PlainThreads;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.rest.health.FeatureHealthChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeNode implements PoolerSetup.LocalServer {
 
     final ClusterScene scene = new ClusterScene();
+    final FeatureHealthChecks healthChecks = new FeatureHealthChecks();
 
     /// For each time that the role was provided, whether that was in all databases.
     final List<Boolean> provisions = new CopyOnWriteArrayList<>();
@@ -66,7 +69,8 @@ final class FakeNode implements PoolerSetup.LocalServer {
     }
 
     NodePoolers poolers() {
-        return new NodePoolers(this::settings, server(), this, scene);
+        return new NodePoolers(
+                this::settings, server(), this, scene, new PlainThreads(), healthChecks);
     }
 
     PoolerPeers peers() {

@@ -4,7 +4,6 @@ import static io.tamada.features.api.AgentFixtures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.PoolingSettings;
-import io.tamada.rest.PoolerApi;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -22,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// the address of every member's server, which never responds.
 class NodePoolersTest {
 
-    private static final PoolerApi.Access WRITE = PoolerApi.Access.READ_WRITE;
-    private static final PoolerApi.Access READ = PoolerApi.Access.READ_ONLY;
+    private static final PoolerAccess WRITE = PoolerAccess.READ_WRITE;
+    private static final PoolerAccess READ = PoolerAccess.READ_ONLY;
 
     private final List<ServerSocket> sockets = adjacentPorts();
     private final int port = sockets.getFirst().getLocalPort();
@@ -68,7 +67,7 @@ class NodePoolersTest {
         poolers.observed(node.scene.snapshot());
     }
 
-    private void awaitStatus(PoolerApi.Access access, Predicate<PoolStatus> condition)
+    private void awaitStatus(PoolerAccess access, Predicate<PoolStatus> condition)
             throws InterruptedException {
         await(
                 "a status of the " + access.word() + " pooler",
@@ -77,12 +76,13 @@ class NodePoolersTest {
 
     @Test
     void thePoolersAreOffAndUseAdjacentPorts() {
+        assertThat(node.healthChecks.areSettled()).isFalse();
         cycle(PoolingSettings.OFF);
         assertThat(poolers.status(WRITE))
                 .isEqualTo(PoolStatus.without(PoolStatus.State.OFF, port, ""));
         assertThat(poolers.status(READ))
                 .isEqualTo(PoolStatus.without(PoolStatus.State.OFF, port + 1, ""));
-        assertThat(poolers.isBeingAdopted()).isFalse();
+        assertThat(node.healthChecks.areSettled()).isTrue();
     }
 
     @Test
@@ -92,12 +92,15 @@ class NodePoolersTest {
         awaitStatus(READ, status -> status.target().equals("b"));
         assertThat(poolers.pointingAt("a")).extracting(PgBouncer::port).containsExactly(port);
         assertThat(poolers.pointingAt("b")).extracting(PgBouncer::port).containsExactly(port + 1);
-        assertThat(poolers.isBeingAdopted()).isFalse();
+        await("settled health checks", node.healthChecks::areSettled);
 
         node.scene.elect("c");
         cycle(Fixtures.SETTINGS);
         awaitStatus(WRITE, status -> status.target().equals("c"));
         assertThat(poolers.pointingAt("a")).isEmpty();
+        await(
+                "the new target",
+                () -> node.healthChecks.get("/pooler").json().contains("\"target\":\"c\""));
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.pooler.TargetWatch;
-import io.tamada.rest.PoolerApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +24,9 @@ class PoolTest {
     private final FakeProcess process = new FakeProcess();
     private final List<FakeServer> servers = new ArrayList<>();
     private final List<TargetWatch.Inspector> inspectors = new ArrayList<>();
-    private Pool pool = pool(PoolerApi.Access.READ_WRITE);
+    private Pool pool = pool(PoolerAccess.READ_WRITE);
 
-    private Pool pool(PoolerApi.Access access) {
+    private Pool pool(PoolerAccess access) {
         return new Pool(
                 access,
                 new MemberName("b"),
@@ -126,7 +125,7 @@ class PoolTest {
 
     @Test
     void readersMoveFromTheirOwnStandbyToAnotherAndThenToTheLeader() throws IOException {
-        pool = pool(PoolerApi.Access.READ_ONLY);
+        pool = pool(PoolerAccess.READ_ONLY);
         ClusterView view = cluster("a", "b", "c");
         serve(view);
         assertThat(status().target()).isEqualTo("b");
@@ -145,7 +144,7 @@ class PoolTest {
 
     @Test
     void readersAreKeptFromWritingWhenTheirStandbyIsPromoted() throws IOException {
-        pool = pool(PoolerApi.Access.READ_ONLY);
+        pool = pool(PoolerAccess.READ_ONLY);
         serve(cluster("a", "b"));
         assertThat(follow(cluster("b", "a"))).containsExactly("configure b");
         assertThat(follow(cluster("b", "a").withLeader(null))).isEmpty();

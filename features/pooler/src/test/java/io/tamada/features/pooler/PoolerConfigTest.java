@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.pooler.ConnectionSlots;
-import io.tamada.rest.PoolerApi;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,7 @@ class PoolerConfigTest {
                 CancelPeers.NONE.updated(
                         Fixtures.cluster("a", "b").members(),
                         new MemberName("a"),
-                        PoolerApi.Access.READ_WRITE);
+                        PoolerAccess.READ_WRITE);
         PoolRoute route = new PoolRoute(route(true, true).target(), true, null, peers);
         assertThat(ini(config(124), route))
                 .contains("peer_id = 98\n")

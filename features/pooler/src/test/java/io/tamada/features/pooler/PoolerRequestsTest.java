@@ -6,7 +6,6 @@ import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.loop.SnapshotBoard;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.FakeMemberApi;
-import io.tamada.rest.PoolerApi;
 import io.tamada.rest.control.Body;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,9 +23,7 @@ class PoolerRequestsTest {
     private final FakeProcess writers = new FakeProcess();
     private final FakeProcess readers = new FakeProcess();
     private final List<Pool> pools =
-            List.of(
-                    pool(PoolerApi.Access.READ_WRITE, writers),
-                    pool(PoolerApi.Access.READ_ONLY, readers));
+            List.of(pool(PoolerAccess.READ_WRITE, writers), pool(PoolerAccess.READ_ONLY, readers));
     private final SnapshotBoard snapshots = new SnapshotBoard();
     private final FakeNode node;
     private final PoolerRequests requests;
@@ -34,13 +31,14 @@ class PoolerRequestsTest {
     PoolerRequestsTest(@TempDir Path directory) throws IOException {
         node = new FakeNode(directory, 6432);
         PlannedPause planned =
-                new PlannedPause(new MemberName("b"), node.peers(), node.server(), clock, () -> {});
-        requests = new PoolerRequests(node.poolers(), pools, planned, node.peers(), snapshots);
+                new PlannedPause(new MemberName("b"), node.peers(), node.server(), clock);
+        requests =
+                new PoolerRequests(node.poolers(), pools, planned, node.peers(), snapshots::latest);
         pooling(Fixtures.SETTINGS.withPauseBudget(Duration.ofSeconds(10)));
         follow();
     }
 
-    private Pool pool(PoolerApi.Access access, FakeProcess process) {
+    private Pool pool(PoolerAccess access, FakeProcess process) {
         FakeServer server = new FakeServer();
         server.trouble = null;
         return new Pool(access, new MemberName("b"), process, clock, (_, _) -> server, () -> {});
@@ -109,8 +107,8 @@ class PoolerRequestsTest {
 
     @Test
     void aNodeWithoutRunningPoolersAnswersQueries() throws IOException {
-        PoolerApi.Health health = requests.health(PoolerApi.Access.READ_ONLY);
-        assertThat(health.takesClients()).isFalse();
+        var health = node.healthChecks.get("/pooler/read-only");
+        assertThat(health.healthy()).isFalse();
         assertThat(health.json()).contains("\"state\":\"off\"", "\"port\":6433");
         assertThat(step("check", "a")).isEqualTo("{\"backend_pids\":[]}");
         assertThat(step("story", "a")).isEqualTo("{\"story\":\"\"}");

@@ -16,7 +16,6 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.observability.events.EventKeeper;
 import io.tamada.features.observability.events.EventLog;
-import io.tamada.features.pooler.NodePoolers;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.control.Body;
@@ -42,7 +41,7 @@ public final class AgentMonitoring implements Monitoring {
     private final TimeSource clock;
     private final Supplier<List<LeaderTerm>> terms;
     private final EventKeeper events;
-    private final NodePoolers poolers;
+    private final Supplier<String> featureMetrics;
     private final LiveMembers live;
     private final LivePoolers livePoolers;
     private final BackgroundPoll<LeaseState> leasePoll;
@@ -60,8 +59,8 @@ public final class AgentMonitoring implements Monitoring {
             Supplier<AgentSettings> settings,
             TimeSource clock,
             Supplier<List<LeaderTerm>> terms,
-            NodePoolers poolers) {
-        this.poolers = poolers;
+            Supplier<String> featureMetrics) {
+        this.featureMetrics = featureMetrics;
         this.settings = settings;
         this.clock = clock;
         this.terms = terms;
@@ -112,7 +111,7 @@ public final class AgentMonitoring implements Monitoring {
             Thread.ofPlatform()
                     .name("meters")
                     .daemon()
-                    .start(() -> meters = new Meters(settings, events, poolers::status, turn));
+                    .start(() -> meters = new Meters(settings, events, turn));
         }
     }
 
@@ -158,7 +157,7 @@ public final class AgentMonitoring implements Monitoring {
     @Override
     public String meters() {
         Meters ready = meters;
-        return ready == null ? "" : ready.scrape();
+        return (ready == null ? "" : ready.scrape()) + featureMetrics.get();
     }
 
     @Override

@@ -17,11 +17,8 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.Operation;
 import io.tamada.features.observability.events.DroppedEvents;
 import io.tamada.features.observability.events.EventKeeper;
-import io.tamada.features.pooler.PoolStatus;
-import io.tamada.rest.PoolerApi;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +34,9 @@ final class Meters {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Supplier<AgentSettings> settings;
     private final EventKeeper events;
-    private final PoolerMeters poolers;
     private volatile Snapshot last;
 
-    Meters(
-            Supplier<AgentSettings> settings,
-            EventKeeper events,
-            Function<PoolerApi.Access, PoolStatus> poolers,
-            Snapshot first) {
-        this.poolers = new PoolerMeters(registry, poolers);
+    Meters(Supplier<AgentSettings> settings, EventKeeper events, Snapshot first) {
         this.settings = settings;
         this.events = events;
         this.last = first;
@@ -184,7 +175,6 @@ final class Meters {
             }
         }
         settings.get().tamada().webhooks().forEach(this::registerWebhookCounters);
-        poolers.refresh();
         return registry.scrape();
     }
 

@@ -19,7 +19,6 @@ import io.tamada.dcs.kv.Txn;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.FakeMemberApi;
-import io.tamada.features.pooler.NodePoolers;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.control.Body;
 import java.io.IOException;
@@ -58,12 +57,7 @@ class AgentMonitoringTest {
         this.directory = directory;
         settings = AgentFixtures.settings(AgentFixtures.SETTINGS, directory);
         Supplier<AgentSettings> current = () -> settings;
-        monitoring =
-                new AgentMonitoring(
-                        current,
-                        scene,
-                        () -> terms,
-                        new NodePoolers(current, AgentFixtures.pooledServer(current), scene));
+        monitoring = new AgentMonitoring(current, scene, () -> terms, () -> "");
         for (String name : List.of("a", "b", "c")) {
             scene.change(name, member -> member.withApiUrl(api.url()));
         }

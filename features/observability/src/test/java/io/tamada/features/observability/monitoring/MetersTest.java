@@ -12,11 +12,8 @@ import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.Operation;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.events.EventKeeper;
-import io.tamada.features.pooler.PoolStatus;
-import io.tamada.rest.PoolerApi;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class MetersTest {
@@ -42,19 +39,7 @@ class MetersTest {
                     .settings();
     private final ClusterScene scene = new ClusterScene();
     private final EventKeeper events = new EventKeeper(() -> settings, (_, _) -> {}, _ -> null);
-    private PoolStatus pooler = pooler("off", "{}");
-    private final Meters meters =
-            new Meters(
-                    () -> settings,
-                    events,
-                    access -> access == PoolerApi.Access.READ_WRITE ? pooler : pooler("off", "{}"),
-                    scene.snapshot());
-
-    private static PoolStatus pooler(String state, String databases) {
-        return Objects.requireNonNull(
-                PoolStatus.parse(
-                        "{\"state\": \"%s\", \"databases\": %s}".formatted(state, databases)));
-    }
+    private final Meters meters = new Meters(() -> settings, events, scene.snapshot());
 
     /// The samples without the labels that all of them have.
     private List<String> samples() {
@@ -126,18 +111,5 @@ class MetersTest {
             events.commanded(new ConfigChange.Author("me", "POST /reload", 0));
         }
         assertThat(samples()).contains("tamada_events_unrecorded_total 3.0");
-    }
-
-    @Test
-    void poolerMetricsExistOnlyWhilePoolingIsOn() {
-        pooler = pooler("paused", "{\"app\": {\"pools_client_waiting\": 4}}");
-        assertThat(samples())
-                .contains(
-                        "tamada_pooler_paused{pooler=\"read-write\"} 1.0",
-                        "pgbouncer_pools_client_waiting{database=\"app\",pooler=\"read-write\"} 4.0");
-        pooler = pooler("off", "{}");
-        assertThat(samples())
-                .noneMatch(
-                        line -> line.startsWith("tamada_pooler") || line.startsWith("pgbouncer"));
     }
 }

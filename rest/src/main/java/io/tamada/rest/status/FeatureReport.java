@@ -1,4 +1,4 @@
-package io.tamada.features.api;
+package io.tamada.rest.status;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -36,9 +36,15 @@ public record FeatureReport(
         CLOSED
     }
 
+    /// The severity of a check, as `tamada doctor` prints it.
+    public enum CheckGrade {
+        OK,
+        WARN,
+        FAIL
+    }
+
     /// One line of `tamada doctor`.
     ///
     /// @param hint what the operator should do; empty if there is nothing to do.
-    public record FeatureCheck(
-            Diagnosis.Grade grade, String subject, String message, String hint) {}
+    public record FeatureCheck(CheckGrade grade, String subject, String message, String hint) {}
 }

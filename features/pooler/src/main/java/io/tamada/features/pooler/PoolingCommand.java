@@ -1,4 +1,4 @@
-package io.tamada.cli.change;
+package io.tamada.features.pooler;
 
 import io.tamada.command.ControlCommand;
 import io.tamada.command.ExitCodes;
@@ -9,8 +9,6 @@ import io.tamada.command.Watch;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.PoolingSettings;
-import io.tamada.features.pooler.MemberPooler;
-import io.tamada.features.pooler.PoolStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +29,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Show the PgBouncers of all members, turn them on or off, or change their sizes.",
         footer = {"", "Example: tamada pooling on --max-clients 500 -c CONFIG.yml"})
-public final class PoolingCommand extends ControlCommand {
+final class PoolingCommand extends ControlCommand {
 
     private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final double LOOK_AGAIN_SECONDS = 0.3;

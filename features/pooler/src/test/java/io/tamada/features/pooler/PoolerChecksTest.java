@@ -1,13 +1,10 @@
-package io.tamada.cli.doctor;
+package io.tamada.features.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.pooler.MemberPooler;
-import io.tamada.features.pooler.PoolStatus;
-import io.tamada.rest.PoolerApi;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +17,7 @@ class PoolerChecksTest {
     private static MemberPooler pooler(String member, String version, String trouble) {
         return new MemberPooler(
                 Member.at(new MemberName(member), ""),
-                PoolerApi.Access.READ_WRITE,
+                PoolerAccess.READ_WRITE,
                 new PoolStatus(
                         PoolStatus.State.SERVING,
                         6432,

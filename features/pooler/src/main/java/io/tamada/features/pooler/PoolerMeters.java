@@ -1,10 +1,8 @@
-package io.tamada.features.observability.monitoring;
+package io.tamada.features.pooler;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.tamada.features.pooler.PoolStatus;
-import io.tamada.rest.PoolerApi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,10 +23,10 @@ final class PoolerMeters {
                     "pgbouncer_stats_total_query_time", "Microseconds spent in queries.",
                     "pgbouncer_stats_avg_query_time", "Microseconds of the average query, lately.");
 
-    private final Function<PoolerApi.Access, PoolStatus> poolers;
+    private final Function<PoolerAccess, PoolStatus> poolers;
     private final Map<String, MultiGauge> gauges = new HashMap<>();
 
-    PoolerMeters(MeterRegistry registry, Function<PoolerApi.Access, PoolStatus> poolers) {
+    PoolerMeters(MeterRegistry registry, Function<PoolerAccess, PoolStatus> poolers) {
         this.poolers = poolers;
         HELP.forEach(
                 (name, help) ->
@@ -39,7 +37,7 @@ final class PoolerMeters {
 
     void refresh() {
         Map<String, List<MultiGauge.Row<?>>> rows = new HashMap<>();
-        for (PoolerApi.Access access : PoolerApi.Access.values()) {
+        for (PoolerAccess access : PoolerAccess.values()) {
             PoolStatus status = poolers.apply(access);
             Tags pooler = Tags.of("pooler", access.word());
             if (status.state() != PoolStatus.State.OFF) {

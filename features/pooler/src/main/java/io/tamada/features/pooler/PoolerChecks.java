@@ -1,7 +1,6 @@
-package io.tamada.cli.doctor;
+package io.tamada.features.pooler;
 
 import io.tamada.features.api.Diagnosis;
-import io.tamada.features.pooler.MemberPooler;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.tamada.rest.control;
+package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.HttpRequest;
@@ -6,9 +6,11 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
-import io.tamada.rest.PoolerApi;
+import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.control.CommandBody;
+import io.tamada.rest.control.Reply;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a step of a planned pause for another agent.
@@ -16,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 @RequiresAccess(AccessLevel.OPERATOR)
 final class PoolerController {
 
-    private final PoolerApi poolers;
+    private final RunningFeatures features;
 
-    PoolerController(ControlPorts ports) {
-        this.poolers = ports.poolers();
+    PoolerController(RunningFeatures features) {
+        this.features = features;
     }
 
     @Post("/pooler")
@@ -28,7 +30,7 @@ final class PoolerController {
     }
 
     private Reply step(ObjectNode body) {
-        ObjectNode done = poolers.step(body);
+        ObjectNode done = features.get(PoolerFeature.class).requests().step(body);
         return done == null
                 ? Reply.sentence(
                         400, "step: expected requirements, check, pause, resume, await or story")
