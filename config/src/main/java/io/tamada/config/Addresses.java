@@ -1,6 +1,7 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.settings.SettingDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,23 +17,24 @@ final class Addresses {
 
     private Addresses() {}
 
-    static HostPort required(Section section, String name, int defaultPort) {
-        HostPort address = optional(section, name, defaultPort);
+    static HostPort required(Section section, SettingDefinition<?> setting, int defaultPort) {
+        HostPort address = optional(section, setting, defaultPort);
         if (address == null) {
-            section.missing(name, form(defaultPort));
+            section.missing(setting, form(defaultPort));
             return UNUSABLE;
         }
         return address;
     }
 
-    static @Nullable HostPort optional(Section section, String name, int defaultPort) {
-        YamlValue value = section.value(name);
+    static @Nullable HostPort optional(
+            Section section, SettingDefinition<?> setting, int defaultPort) {
+        YamlValue value = section.value(setting);
         if (value == null) {
             return null;
         }
         HostPort address = of(value, defaultPort);
         if (address == null) {
-            section.wrong(name, value, form(defaultPort));
+            section.wrong(setting.name(), value, form(defaultPort));
             return UNUSABLE;
         }
         return address;
@@ -44,15 +46,15 @@ final class Addresses {
     }
 
     /// `restapi.listen`, where a port alone means every address.
-    static HostPort listener(Section section, String name) {
-        if (section.value(name) instanceof YamlValue.Scalar(var origin, var value, String text)
+    static HostPort listener(Section section, SettingDefinition<?> setting) {
+        if (section.value(setting) instanceof YamlValue.Scalar(var origin, var value, String text)
                 && text.strip().matches(":\\d+")) {
             HostPort every = of(new YamlValue.Scalar(origin, value, "*" + text.strip()), 0);
             if (every != null) {
                 return every;
             }
         }
-        return required(section, name, 0);
+        return required(section, setting, 0);
     }
 
     static @Nullable HostPort of(YamlValue value, int defaultPort) {
@@ -62,18 +64,19 @@ final class Addresses {
     }
 
     /// `postgresql.listen`: one or more hosts and a port, 5432 when absent.
-    static PostgresqlSettings.Listen listen(Section section, String name, int defaultPort) {
+    static PostgresqlSettings.Listen listen(
+            Section section, SettingDefinition<?> setting, int defaultPort) {
         String expected =
                 "host:port, or host1,host2:port with one port, at the end (127.0.0.1,10.0.0.5:5432)";
-        YamlValue value = section.value(name);
+        YamlValue value = section.value(setting);
         if (value == null) {
-            section.missing(name, expected);
+            section.missing(setting, expected);
             return new PostgresqlSettings.Listen(List.of(), 0);
         }
         PostgresqlSettings.Listen listen =
                 value instanceof YamlValue.Scalar s ? listen(s.text(), defaultPort) : null;
         if (listen == null) {
-            section.wrong(name, value, expected);
+            section.wrong(setting.name(), value, expected);
             return new PostgresqlSettings.Listen(List.of(), 0);
         }
         return listen;

@@ -19,24 +19,24 @@ final class BootstrapReader {
     static BootstrapSettings read(Section root) {
         Section section = root.section("bootstrap");
         CustomBootstrap custom = ScriptsReader.bootstrap(section);
-        Section dynamic = section.section("dcs");
+        Section dynamic = section.section(BootstrapSchema.DCS);
         DynamicCheck.check(dynamic);
-        String post = section.text("post_bootstrap");
-        String postInit = section.text("post_init");
+        String post = section.find(BootstrapSchema.POST_BOOTSTRAP);
+        String postInit = section.find(BootstrapSchema.POST_INIT);
         BootstrapSettings settings =
                 new BootstrapSettings(
                         root.tree().entries().containsKey("bootstrap"),
                         YamlValue.plainMap(dynamic.tree()),
-                        ToolOptions.read(section, "initdb", RESERVED_FOR_INITDB),
-                        section.texts("pg_hba"),
-                        users(section.section("users")),
+                        ToolOptions.read(
+                                section, BootstrapSchema.INITDB.name(), RESERVED_FOR_INITDB),
+                        section.texts(BootstrapSchema.PG_HBA),
+                        users(section.section(BootstrapSchema.USERS)),
                         post == null ? postInit : post,
                         custom);
-        section.ignore("initdb");
         for (String name : section.names()) {
             if (section.tree().entries().get(name) instanceof YamlValue.Mapping other
-                    && other.entries().containsKey("command")) {
-                // Another method, which is not the one chosen.
+                    && other.entries().containsKey(BootstrapSchema.METHOD_COMMAND.name())) {
+                // This mapping defines a method, which need not be the chosen one.
                 section.ignore(name);
             }
         }
@@ -57,17 +57,17 @@ final class BootstrapReader {
 
     private static BootstrapSettings.@Nullable User user(Section section, String name) {
         Section user = section.section(name);
-        Secret password = user.secret("password");
+        Secret password = user.secret(BootstrapSchema.USER_PASSWORD);
         List<String> options = new ArrayList<>();
-        for (String option : user.texts("options")) {
+        for (String option : user.texts(BootstrapSchema.USER_OPTIONS)) {
             if (option.matches("[A-Za-z0-9 '_:.+-]+")) {
                 options.add(option);
             } else {
-                YamlValue value = user.value("options");
+                YamlValue value = user.value(BootstrapSchema.USER_OPTIONS);
                 user.problems()
                         .error(
                                 value == null ? user.origin() : value.origin(),
-                                user.key("options"),
+                                user.key(BootstrapSchema.USER_OPTIONS.name()),
                                 SafeText.text(option),
                                 "options of CREATE ROLE such as createdb or connection limit 5");
             }

@@ -2,26 +2,25 @@ package io.tamada.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// How this agent shows itself to other members over TLS, and whom it believes: `ctl` in the file.
+/// The TLS files with which this agent connects to other members: `ctl` in the file.
 ///
-/// @param cacert PEM file of authorities; null means those of `restapi.cafile`.
-/// @param certfile PEM file of a client certificate; null where it has none.
-/// @param keyfile null where the key is in `certfile`.
+/// @param cacert the CA certificates; null means those of `restapi.cafile`.
+/// @param certfile the client certificate; null if there is none.
+/// @param keyfile null if the key is in `certfile`.
 public record CtlSettings(
         @Nullable String cacert,
         @Nullable String certfile,
         @Nullable String keyfile,
         @Nullable Secret keyfilePassword) {
 
-    /// Everything else there is for `patronictl` and our own commands.
+    /// The other settings of the section are used only by commands; see [StoreSettings].
     static CtlSettings read(Section section) {
         CtlSettings settings =
                 new CtlSettings(
-                        section.word("cacert"),
-                        section.word("certfile"),
-                        section.word("keyfile"),
-                        section.secret("keyfile_password"));
-        section.ignore("insecure", "auth", "authentication");
+                        section.find(NodeSchema.CTL_CACERT),
+                        section.find(NodeSchema.CTL_CERTFILE),
+                        section.find(NodeSchema.CTL_KEYFILE),
+                        section.secret(NodeSchema.CTL_KEYFILE_PASSWORD));
         section.warnAboutTheRest();
         return settings;
     }

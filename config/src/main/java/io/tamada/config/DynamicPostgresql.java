@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.hooks.Scripts;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +24,12 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
     public static DynamicPostgresql of(String json) {
         if (!(new YamlReader(new Problems()).value(json, "config", null)
                         instanceof YamlValue.Mapping whole)
-                || !(whole.entries().get("postgresql") instanceof YamlValue.Mapping mapping)) {
+                || !(whole.entries().get("postgresql") instanceof YamlValue.Mapping)) {
             return new DynamicPostgresql(Scripts.NONE, List.of(), UnknownKeys.in(json));
         }
         Problems problems = new Problems();
-        Section section = new Section(problems, "postgresql", mapping);
+        Section section =
+                Section.root(problems, whole, ClusterSettings.schema()).section("postgresql");
         Scripts scripts = ScriptsReader.read(section);
         List<String> basebackup = PostgresqlReader.baseBackup(section);
         List<String> doubts = new ArrayList<>(problems.errors());

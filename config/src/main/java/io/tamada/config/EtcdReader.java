@@ -11,30 +11,23 @@ import org.jspecify.annotations.Nullable;
 /// Reads `etcd3`.
 final class EtcdReader {
 
-    /// To Patroni this section means etcd's API of version 2, which etcd has no longer. Its
-    /// endpoints are good for version 3 as well.
-    static final String OLDER_NAME = "etcd";
-
-    /// Stores that Patroni can use and Tamada cannot.
-    static final List<String> OTHER_STORES =
-            List.of("consul", "zookeeper", "exhibitor", "kubernetes", "raft");
-
-    private static final int CLIENT_PORT = 2379;
+    private static final int CLIENT_PORT = EtcdSchema.PORT.requireDefault();
 
     private EtcdReader() {}
 
     static Etcd3Settings read(Section root) {
-        boolean byOlderName = !root.has("etcd3") && root.has(OLDER_NAME);
-        boolean given = byOlderName || root.has("etcd3");
-        Section section = root.section(byOlderName ? OLDER_NAME : "etcd3");
+        boolean byOlderName = !root.has(EtcdSchema.SECTION) && root.has(EtcdSchema.OLDER_SECTION);
+        boolean given = byOlderName || root.has(EtcdSchema.SECTION);
+        Section section =
+                root.section(byOlderName ? EtcdSchema.OLDER_SECTION.name() : EtcdSchema.SECTION)
+                        .describedBy(NodeSchema.schema(), EtcdSchema.SECTION);
         if (byOlderName) {
             root.warn(
-                    OLDER_NAME,
+                    EtcdSchema.OLDER_SECTION,
                     "read as etcd3, because Tamada speaks etcd's v3 API; patronictl needs the name"
                             + " etcd3 to see this cluster");
-            section.refuse("srv", "name the section etcd3");
+            section.refuse(EtcdSchema.SRV.name(), "name the section etcd3");
         }
-        root.ignore(OLDER_NAME);
         Url url = url(section);
         List<HostPort> hosts = url == null ? hosts(section) : List.of(url.address());
         Etcd3Settings.Search search = search(section);
@@ -44,45 +37,44 @@ final class EtcdReader {
         Etcd3Settings settings =
                 new Etcd3Settings(
                         hosts,
-                        Etcd3Settings.Protocol.valueOf(
-                                (url == null
-                                                ? section.choice(
-                                                        "protocol", "http", "http", "https")
-                                                : url.scheme())
-                                        .toUpperCase(Locale.ROOT)),
+                        url == null
+                                ? section.get(EtcdSchema.PROTOCOL)
+                                : Etcd3Settings.Protocol.valueOf(
+                                        url.scheme().toUpperCase(Locale.ROOT)),
                         url == null || url.username() == null
-                                ? section.word("username")
+                                ? section.find(EtcdSchema.USERNAME)
                                 : url.username(),
                         url == null || url.password() == null
-                                ? section.secret("password")
+                                ? section.secret(EtcdSchema.PASSWORD)
                                 : url.password(),
-                        section.word("cacert"),
-                        section.word("cert"),
-                        section.word("key"),
+                        section.find(EtcdSchema.CACERT),
+                        section.find(EtcdSchema.CERT),
+                        section.find(EtcdSchema.KEY),
                         search,
                         byOlderName);
         if (settings.password() != null && settings.username() == null) {
-            section.missing("username", "a user name, because the password is set");
+            section.missing(EtcdSchema.USERNAME, "a user name, because the password is set");
         }
         if (settings.key() != null && settings.cert() == null) {
-            section.missing("cert", "a client certificate, because the key is set");
+            section.missing(EtcdSchema.CERT, "a client certificate, because the key is set");
         }
-        section.ignore("host", "hosts", "port", "protocol", "username", "password");
         section.warnAboutTheRest();
         return settings;
     }
 
-    /// Behind proxies nobody looks for etcd's members: they may be out of reach.
+    /// Behind proxies, the members of etcd are not discovered, because they may be unreachable.
     private static Etcd3Settings.Search search(Section section) {
-        boolean behindProxies = section.flag("use_proxies", false) || section.has("proxy");
+        boolean behindProxies =
+                section.get(EtcdSchema.USE_PROXIES) || section.has(EtcdSchema.PROXY);
         String domain = null;
-        for (String name : List.of("srv", "srv_domain", "discovery_srv")) {
-            String text = section.text(name);
+        for (var setting :
+                List.of(EtcdSchema.SRV, EtcdSchema.SRV_DOMAIN, EtcdSchema.DISCOVERY_SRV)) {
+            String text = section.find(setting);
             if (domain == null && text != null && !text.isBlank()) {
                 domain = text.strip();
             }
         }
-        String suffix = section.word("srv_suffix");
+        String suffix = section.find(EtcdSchema.SRV_SUFFIX);
         return new Etcd3Settings.Search(
                 domain, suffix == null || suffix.isBlank() ? null : suffix, !behindProxies);
     }
@@ -93,13 +85,12 @@ final class EtcdReader {
             @Nullable String username,
             @Nullable Secret password) {}
 
-    /// `proxy`, or else `url`: one endpoint, which counts before `hosts` and `host`, with the
-    /// protocol and the user that it names.
+    /// Reads `proxy`, or else `url`. This one endpoint, with its protocol and user, takes
+    /// precedence over `hosts` and `host`.
     private static @Nullable Url url(Section section) {
-        String name = section.has("proxy") ? "proxy" : "url";
-        String text = section.text(name);
-        section.ignore("proxy", "url");
-        YamlValue value = section.value(name);
+        var setting = section.has(EtcdSchema.PROXY) ? EtcdSchema.PROXY : EtcdSchema.URL;
+        String text = section.find(setting);
+        YamlValue value = section.value(setting);
         if (text == null || value == null) {
             return null;
         }
@@ -118,38 +109,38 @@ final class EtcdReader {
                         named && user.length > 1 ? new Secret(user[1]) : null);
             }
         } catch (URISyntaxException notOne) {
-            // Reported below, without the text: it may have a password in it.
+            // The error below omits the text, which may contain a password.
         }
         section.problems()
                 .error(
                         value.origin(),
-                        section.key(name),
+                        section.key(setting.name()),
                         "another text",
                         "http://host:port or https://host:port");
         return new Url("http", new HostPort("localhost", CLIENT_PORT), null, null);
     }
 
-    /// One report a mistake: where another store is named, that was the mistake.
+    /// Reports missing endpoints, unless another store or an invalid host has been reported.
     private static void reportMissing(Section root, Section section, boolean given) {
-        boolean otherStore = !given && OTHER_STORES.stream().anyMatch(root::has);
-        boolean badHosts = section.has("host") || section.has("hosts");
+        boolean otherStore = !given && EtcdSchema.OTHER_STORES.stream().anyMatch(root::has);
+        boolean badHosts = section.has(EtcdSchema.HOST) || section.has(EtcdSchema.HOSTS);
         if (!otherStore && !badHosts) {
             if (given) {
-                section.missing("hosts", "the etcd endpoints: host1:2379,host2:2379");
+                section.missing(EtcdSchema.HOSTS, "the etcd endpoints: host1:2379,host2:2379");
             } else {
-                root.missing("etcd3", "the etcd endpoints (etcd3: {hosts: host1:2379})");
+                root.missing(EtcdSchema.SECTION, "the etcd endpoints (etcd3: {hosts: host1:2379})");
             }
         }
     }
 
-    /// `hosts` as a list or as one comma-separated text, whose entries may be in quotes of their
-    /// own; or `host`. `port` is that of the hosts that name none, and before all others of `host`,
-    /// as in Patroni.
+    /// Reads `hosts`, or else `host`. `hosts` is a list, or one text with commas whose entries may
+    /// be quoted. As in Patroni, `port` is the default port of `hosts`, and overrides the port in
+    /// `host`.
     private static List<HostPort> hosts(Section section) {
-        int port = section.integer("port", CLIENT_PORT, 1, 65_535);
-        YamlValue several = section.value("hosts");
-        String name = several == null ? "host" : "hosts";
-        YamlValue value = several == null ? section.value("host") : several;
+        int port = section.get(EtcdSchema.PORT);
+        YamlValue several = section.value(EtcdSchema.HOSTS);
+        String name = (several == null ? EtcdSchema.HOST : EtcdSchema.HOSTS).name();
+        YamlValue value = several == null ? section.value(EtcdSchema.HOST) : several;
         List<YamlValue> items =
                 switch (value) {
                     case null -> List.of();
@@ -174,7 +165,7 @@ final class EtcdReader {
                                         + (url ? ", without http:// (see protocol)" : ""));
             } else {
                 hosts.add(
-                        several == null && section.has("port")
+                        several == null && section.has(EtcdSchema.PORT)
                                 ? new HostPort(host.host(), port)
                                 : host);
             }
@@ -182,7 +173,7 @@ final class EtcdReader {
         return hosts;
     }
 
-    /// A comma too many separates nothing.
+    /// Splits a text at commas, and skips empty parts.
     private static List<YamlValue> split(YamlValue.Scalar scalar) {
         List<YamlValue> items = new ArrayList<>();
         for (String part : scalar.text().split(",", -1)) {

@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of all sections, to find the one that a mistyped or misplaced key was meant to be.
+/// Suggests the key that a misspelled or misplaced key was meant to be. It receives the keys of
+/// each section that was read, which come from the schema and from the names that the user has
+/// chosen.
 final class KnownKeys {
 
     private final Map<String, Set<String>> sections = new LinkedHashMap<>();
@@ -16,11 +19,7 @@ final class KnownKeys {
         sections.put(section, keys);
     }
 
-    static String path(String section, String key) {
-        return section.isEmpty() ? key : section + "." + key;
-    }
-
-    /// The key that may have been meant, as text after a semicolon; empty where nothing is near.
+    /// Returns a suggestion that begins with a semicolon, or an empty text if no key is similar.
     String hint(String section, String key, YamlValue value) {
         if (section.matches("bootstrap|postgresql")
                 && value instanceof YamlValue.Mapping user
@@ -30,18 +29,19 @@ final class KnownKeys {
         String nearest = elsewhere(section, key, value);
         String here = NearestKey.to(key, sections.getOrDefault(section, Set.of()));
         if (here != null && (nearest == null || NearestKey.isAlike(key, here))) {
-            nearest = path(section, here);
+            nearest = SettingsSchema.key(section, here);
         }
         if (nearest != null) {
             return "; nearest known key: " + nearest;
         }
         boolean ofServer = section.equals("postgresql") || section.endsWith(".postgresql");
         return ofServer && value instanceof YamlValue.Scalar
-                ? "; a parameter of PostgreSQL belongs in " + path(section, "parameters." + key)
+                ? "; a parameter of PostgreSQL belongs in "
+                        + SettingsSchema.key(section, "parameters." + key)
                 : "";
     }
 
-    /// The same key in another section: one below this section first, else the nearest to the top.
+    /// Finds the key in another section. A subsection is preferred, and then the shortest path.
     private @Nullable String elsewhere(String section, String key, YamlValue value) {
         List<String> found = new ArrayList<>();
         sections.forEach(
@@ -49,7 +49,7 @@ final class KnownKeys {
                     boolean fits =
                             value instanceof YamlValue.Scalar || !other.endsWith(".bin_name");
                     if (fits && !other.equals(section) && keys.contains(key)) {
-                        found.add(path(other, key));
+                        found.add(SettingsSchema.key(other, key));
                     }
                 });
         String best = null;

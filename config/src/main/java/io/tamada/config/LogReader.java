@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,72 +19,47 @@ final class LogReader {
     private LogReader() {}
 
     static LogSettings read(Section section) {
-        LogSettings defaults = LogSettings.DEFAULTS;
-        String directory = section.word("dir");
+        String directory = section.find(LogSchema.DIR);
         Format format = format(section);
         LogSettings settings =
                 new LogSettings(
-                        LogSettings.Type.valueOf(
-                                section.choice("type", "plain", "plain", "json")
-                                        .toUpperCase(Locale.ROOT)),
-                        level(section, "level", defaults.level()),
-                        level(section, "traceback_level", defaults.tracebackLevel()),
+                        section.get(LogSchema.TYPE),
+                        section.get(LogSchema.LEVEL),
+                        section.get(LogSchema.TRACEBACK_LEVEL),
                         format.pattern(),
                         format.fields(),
                         dateFormat(section),
-                        section.integer(
-                                "max_queue_size", defaults.maximumQueued(), 1, Integer.MAX_VALUE),
+                        section.get(LogSchema.MAX_QUEUE_SIZE),
                         directory == null || directory.isEmpty() ? null : Path.of(directory),
                         mode(section),
-                        section.integer("file_num", defaults.fileNumber(), 0, Integer.MAX_VALUE),
-                        section.number("file_size", defaults.fileSizeBytes(), 0, Long.MAX_VALUE),
+                        section.get(LogSchema.FILE_NUM),
+                        section.unsignedLong(LogSchema.FILE_SIZE),
                         loggers(section),
-                        YamlValue.plainMap(section.section("static_fields").tree()));
-        section.flag("deduplicate_heartbeat_logs");
+                        YamlValue.plainMap(section.section(LogSchema.STATIC_FIELDS).tree()));
+        var _ = section.find(LogSchema.DEDUPLICATE_HEARTBEAT_LOGS);
         section.warnAboutTheRest();
         return settings;
     }
 
     private static @Nullable String dateFormat(Section section) {
-        String format = section.text("dateformat");
+        String format = section.find(LogSchema.DATEFORMAT);
         return format == null || format.isEmpty() ? null : format;
-    }
-
-    private static LogSettings.Level level(Section section, String name, LogSettings.Level absent) {
-        String level =
-                section.choice(
-                        name,
-                        absent.name(),
-                        "DEBUG",
-                        "INFO",
-                        "WARNING",
-                        "WARN",
-                        "ERROR",
-                        "CRITICAL",
-                        "FATAL");
-        return canonical(level);
-    }
-
-    private static LogSettings.Level canonical(String level) {
-        return switch (level) {
-            case "WARN" -> LogSettings.Level.WARNING;
-            case "FATAL" -> LogSettings.Level.CRITICAL;
-            default -> LogSettings.Level.valueOf(level);
-        };
     }
 
     private static Map<String, LogSettings.Level> loggers(Section section) {
         Map<String, LogSettings.Level> levels = new LinkedHashMap<>();
-        Section loggers = section.section("loggers");
+        Section loggers = section.section(LogSchema.LOGGERS);
         for (String name : loggers.names()) {
-            levels.put(name, level(loggers, name, LogSettings.Level.INFO));
+            levels.put(
+                    name,
+                    LogSchema.LOGGER_LEVEL.orDefault(loggers.find(name, LogSchema.LOGGER_LEVEL)));
         }
         return levels;
     }
 
-    /// `0644` is octal to YAML 1.1 already; in quotes it is read as octal here.
+    /// YAML 1.1 reads `0644` as an octal number. This method does the same if it is in quotes.
     private static @Nullable Integer mode(Section section) {
-        YamlValue value = section.value("mode");
+        YamlValue value = section.value(LogSchema.MODE);
         if (value == null) {
             return null;
         }
@@ -101,29 +75,32 @@ final class LogReader {
                     };
         }
         if (mode == null) {
-            section.wrong("mode", value, "the permission bits of a file such as 0644");
+            section.wrong(
+                    LogSchema.MODE.name(), value, "the permission bits of a file such as 0644");
         }
         return mode;
     }
 
     private record Format(String pattern, List<LogSettings.Field> fields) {}
 
-    /// A text with places, or (for JSON) a list of fields, each a name or one pair name: key.
+    /// Reads a text with placeholders or, for JSON, a list whose items are names or `name: key`.
     private static Format format(Section section) {
-        YamlValue value = section.value("format");
+        YamlValue value = section.value(LogSchema.FORMAT);
         return switch (value) {
-            case null -> new Format(LogSettings.DEFAULT_PATTERN, LogSettings.DEFAULTS.jsonFields());
+            case null ->
+                    new Format(
+                            LogSchema.FORMAT.requireDefault(), LogSettings.DEFAULTS.jsonFields());
             case YamlValue.Scalar scalar -> {
                 if (scalar.text().indexOf("%(") < 0) {
-                    section.wrong("format", scalar, "places such as %(message)s");
+                    section.wrong(LogSchema.FORMAT.name(), scalar, "places such as %(message)s");
                 }
                 yield new Format(scalar.text(), places(scalar.text()));
             }
             case YamlValue.Listing list ->
-                    new Format(LogSettings.DEFAULT_PATTERN, fields(section, list));
+                    new Format(LogSchema.FORMAT.requireDefault(), fields(section, list));
             case YamlValue.Mapping mapping -> {
-                section.wrong("format", mapping, "text, or a list of fields");
-                yield new Format(LogSettings.DEFAULT_PATTERN, List.of());
+                section.wrong(LogSchema.FORMAT.name(), mapping, "text, or a list of fields");
+                yield new Format(LogSchema.FORMAT.requireDefault(), List.of());
             }
         };
     }
@@ -148,11 +125,14 @@ final class LogReader {
                         if (entry.getValue() instanceof YamlValue.Scalar key) {
                             fields.add(new LogSettings.Field(entry.getKey(), key.text()));
                         } else {
-                            section.wrong("format", entry.getValue(), "a field's new name");
+                            section.wrong(
+                                    LogSchema.FORMAT.name(),
+                                    entry.getValue(),
+                                    "a field's new name");
                         }
                     }
                 }
-                default -> section.wrong("format", item, "a field's name");
+                default -> section.wrong(LogSchema.FORMAT.name(), item, "a field's name");
             }
         }
         return fields;

@@ -8,19 +8,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `tamada.node`, and puts in what follows from it where the file does not say it: passwords,
-/// which are the same on every node, and where the nodes' etcd is.
+/// Reads `tamada.node`, and derives the settings that the file omits: the passwords, which are the
+/// same on every node, and the endpoints of the managed etcd.
 final class NodeReader {
 
     private static final String SECTION = "tamada.node";
-    private static final String CLIENT_PORT = "etcd_client_port";
-    private static final int USUAL_CLIENT_PORT = 2379;
-    private static final int USUAL_PEER_PORT = 2380;
-    private static final int HIGHEST_PORT = 65_535;
 
     private NodeReader() {}
 
-    /// Null where the section is absent.
+    /// Returns null if the section is absent.
     static TamadaSettings.@Nullable Node read(Section tamada, boolean runsEtcd) {
         if (!tamada.has("node")) {
             return null;
@@ -30,25 +26,26 @@ final class NodeReader {
                 new TamadaSettings.Node(
                         secret(section),
                         hosts(section),
-                        section.flag("vote", true),
-                        section.integer(CLIENT_PORT, USUAL_CLIENT_PORT, 1, HIGHEST_PORT),
-                        section.integer("etcd_peer_port", USUAL_PEER_PORT, 1, HIGHEST_PORT),
+                        section.get(TamadaSchema.NODE_VOTE),
+                        section.get(TamadaSchema.ETCD_CLIENT_PORT),
+                        section.get(TamadaSchema.ETCD_PEER_PORT),
                         runsEtcd);
         section.warnAboutTheRest();
         return node;
     }
 
     private static Secret secret(Section section) {
-        Secret secret = section.secret("secret");
-        YamlValue value = section.value("secret");
+        Secret secret = section.secret(TamadaSchema.NODE_SECRET);
+        YamlValue value = section.value(TamadaSchema.NODE_SECRET);
         int length = secret == null ? 0 : secret.reveal().length();
         if (value == null) {
-            section.missing("secret", "the cluster's secret, the same on every node");
+            section.missing(
+                    TamadaSchema.NODE_SECRET, "the cluster's secret, the same on every node");
         } else if (secret != null && length < TamadaSettings.Node.MINIMUM_SECRET_LENGTH) {
             section.problems()
                     .error(
                             value.origin(),
-                            section.key("secret"),
+                            section.key(TamadaSchema.NODE_SECRET.name()),
                             length + " characters",
                             "at least " + TamadaSettings.Node.MINIMUM_SECRET_LENGTH);
         }
@@ -57,10 +54,12 @@ final class NodeReader {
 
     private static List<String> hosts(Section section) {
         List<String> hosts = new ArrayList<>();
-        for (String text : section.texts("hosts")) {
+        for (String text : section.texts(TamadaSchema.NODE_HOSTS)) {
             HostPort host = HostPort.parse(text, 0);
             if (host == null || host.port() != 0 || host.host().equals("*")) {
-                section.wrongBelow("hosts", "a list of hosts without ports, such as [10.0.0.1]");
+                section.wrongBelow(
+                        TamadaSchema.NODE_HOSTS.name(),
+                        "a list of hosts without ports, such as [10.0.0.1]");
             } else {
                 hosts.add(host.host());
             }
@@ -68,19 +67,20 @@ final class NodeReader {
         return hosts;
     }
 
-    /// Others have to find it, and it cannot tell where from.
+    /// A node must publish a specific address, because other nodes connect to it.
     static void needsAddress(Section restapi, HostPort published) {
         if (Addresses.isEverywhere(published)) {
             restapi.missing(
-                    "connect_address", "where other nodes reach this one, because it is a node");
+                    RestSchema.CONNECT_ADDRESS,
+                    "where other nodes reach this one, because it is a node");
         }
     }
 
-    /// Whether the nodes run an etcd of their own.
+    /// Whether the file describes a node with a managed etcd.
     static boolean runsEtcd(YamlValue.Mapping tree) {
         return at(tree, SECTION) instanceof YamlValue.Mapping
-                && at(tree, "etcd3") == null
-                && at(tree, EtcdReader.OLDER_NAME) == null;
+                && at(tree, EtcdSchema.SECTION) == null
+                && at(tree, EtcdSchema.OLDER_SECTION.key()) == null;
     }
 
     static YamlValue.Mapping completed(YamlValue.Mapping tree) {
@@ -88,7 +88,8 @@ final class NodeReader {
             return tree;
         }
         YamlValue.Mapping all = tree;
-        if (node.entries().get("secret") instanceof YamlValue.Scalar secret) {
+        if (node.entries().get(TamadaSchema.NODE_SECRET.name())
+                instanceof YamlValue.Scalar secret) {
             for (String user : List.of("superuser", "replication")) {
                 all = password(all, "postgresql.authentication." + user, user, secret);
             }
@@ -100,7 +101,7 @@ final class NodeReader {
                 }
             }
         }
-        return runsEtcd(tree) ? with(all, "etcd3", etcd(tree, node)) : all;
+        return runsEtcd(tree) ? with(all, EtcdSchema.SECTION, etcd(tree, node)) : all;
     }
 
     private static YamlValue.Mapping password(
@@ -112,30 +113,33 @@ final class NodeReader {
         return with(tree, login + ".password", new YamlValue.Scalar(secret.origin(), made, made));
     }
 
-    /// As the node has last written it down; before that, its own member on this machine.
+    /// Returns the section that the node last wrote, or else the address of its own etcd member.
     private static YamlValue etcd(YamlValue.Mapping tree, YamlValue.Mapping node) {
-        if (at(tree, "postgresql.data_dir") instanceof YamlValue.Scalar data) {
+        if (at(tree, PostgresqlSchema.DATA_DIR.key()) instanceof YamlValue.Scalar data) {
             Path file = NodeDirectory.of(Path.of(data.text())).etcdSection();
             YamlValue.Mapping written =
                     Files.isReadable(file) ? new YamlReader(new Problems()).file(file) : null;
-            if (written != null && at(written, "etcd3") instanceof YamlValue.Mapping section) {
+            if (written != null
+                    && at(written, EtcdSchema.SECTION) instanceof YamlValue.Mapping section) {
                 return section;
             }
         }
         String port =
-                node.entries().get(CLIENT_PORT) instanceof YamlValue.Scalar given
+                node.entries().get(TamadaSchema.ETCD_CLIENT_PORT.name())
+                                instanceof YamlValue.Scalar given
                         ? given.text()
-                        : Integer.toString(USUAL_CLIENT_PORT);
+                        : TamadaSchema.ETCD_CLIENT_PORT.requireDefault().toString();
         String host = "127.0.0.1:" + port;
         return new YamlValue.Mapping(
-                node.origin(), Map.of("host", new YamlValue.Scalar(node.origin(), host, host)));
+                node.origin(),
+                Map.of(EtcdSchema.HOST.name(), new YamlValue.Scalar(node.origin(), host, host)));
     }
 
     private static YamlValue.Mapping with(YamlValue.Mapping tree, String path, YamlValue value) {
         return tree.overlaidWith(Environment.tree(path, value, value.origin()));
     }
 
-    /// Null where there is nothing, or a key without a value.
+    /// Returns null if the key is absent or has no value.
     private static @Nullable YamlValue at(YamlValue.Mapping tree, String path) {
         YamlValue value = tree;
         for (String key : path.split("\\.", -1)) {

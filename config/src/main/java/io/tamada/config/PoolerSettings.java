@@ -14,7 +14,8 @@ public record PoolerSettings(int port, @Nullable String program) {
     static PoolerSettings read(Section section) {
         PoolerSettings read =
                 new PoolerSettings(
-                        section.integer("port", USUAL_PORT, 1, 65_534), section.word("program"));
+                        section.get(TamadaSchema.POOLER_PORT),
+                        section.find(TamadaSchema.POOLER_PROGRAM));
         section.warnAboutTheRest();
         return read;
     }

@@ -1,6 +1,8 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.settings.ClusterSettings;
+import io.tamada.platform.settings.SettingDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,7 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `postgresql`.
+/// Reads `postgresql`. Settings that the dynamic configuration also has are read by their
+/// definitions in [ClusterSettings].
 final class PostgresqlReader {
 
     private static final int USUAL_PORT = 5432;
@@ -34,68 +37,53 @@ final class PostgresqlReader {
                     "write-recovery-conf",
                     "slot");
 
-    /// What the source compresses, pg_basebackup writes down as plain files.
+    /// With server-side compression, pg_basebackup still writes plain files.
     private static final String COMPRESSED_ON_ITS_WAY = "compress=server-";
 
     private static final String POSTGRES = "postgres";
 
-    private static final List<String> PROGRAMS =
-            List.of(
-                    "pg_ctl",
-                    "initdb",
-                    "pg_controldata",
-                    "pg_basebackup",
-                    "postgres",
-                    "pg_isready",
-                    "pg_rewind");
-
-    private static final List<String> TLS_PARAMETERS =
-            List.of(
-                    "sslmode",
-                    "sslkey",
-                    "sslcert",
-                    "sslrootcert",
-                    "sslcrl",
-                    "sslcrldir",
-                    "gssencmode",
-                    "channel_binding",
-                    "sslnegotiation");
-
     private PostgresqlReader() {}
 
     static PostgresqlSettings read(Section section) {
-        PostgresqlSettings.Listen listen = Addresses.listen(section, "listen", USUAL_PORT);
-        HostPort connect = Addresses.optional(section, "connect_address", listen.port());
-        Path data = Path.of(section.requiredText("data_dir", "the path of the data directory"));
-        Path config = path(section, "config_dir");
+        PostgresqlSettings.Listen listen =
+                Addresses.listen(section, PostgresqlSchema.LISTEN, USUAL_PORT);
+        HostPort connect =
+                Addresses.optional(section, PostgresqlSchema.CONNECT_ADDRESS, listen.port());
+        Path data =
+                Path.of(
+                        section.required(
+                                PostgresqlSchema.DATA_DIR, "the path of the data directory"));
+        Path config = path(section, PostgresqlSchema.CONFIG_DIR);
         Section authentication = section.section("authentication");
-        pending(section);
-        SortedMap<String, String> recovery = texts(section.scalars("recovery_conf"));
+        section.warn(
+                PostgresqlSchema.CONFIG_BASE_NAME,
+                "the files are called postgresql.conf and postgresql.base.conf, ignored");
+        SortedMap<String, String> recovery = texts(section.scalars(ClusterSettings.RECOVERY_CONF));
         PostgresqlSettings settings =
                 new PostgresqlSettings(
                         listen,
                         connect == null ? local(listen) : connect,
-                        Addresses.optional(section, "proxy_address", listen.port()),
+                        Addresses.optional(section, PostgresqlSchema.PROXY_ADDRESS, listen.port()),
                         data,
                         programsDirectory(section),
                         programs(section.section("bin_name")),
                         config == null ? data : config,
-                        section.word("database", "postgres"),
-                        login(authentication.section("superuser")),
+                        section.get(PostgresqlSchema.DATABASE),
+                        role(authentication, PostgresqlSchema.SUPERUSER),
                         replication(authentication),
-                        authentication.has("rewind")
-                                ? login(authentication.section("rewind"))
+                        authentication.has(PostgresqlSchema.REWIND.role())
+                                ? role(authentication, PostgresqlSchema.REWIND)
                                 : null,
                         parameters(section),
-                        section.textsOrNull("pg_hba"),
-                        section.textsOrNull("pg_ident"),
-                        path(section, "pgpass"),
-                        section.flag("use_unix_socket", false),
-                        section.flag("use_unix_socket_repl", false),
+                        section.find(ClusterSettings.PG_HBA),
+                        section.find(ClusterSettings.PG_IDENT),
+                        path(section, PostgresqlSchema.PGPASS),
+                        section.get(PostgresqlSchema.USE_UNIX_SOCKET),
+                        section.get(PostgresqlSchema.USE_UNIX_SOCKET_REPL),
                         baseBackup(section),
                         recovery,
-                        path(section, "custom_conf"),
-                        section.seconds("pg_ctl_timeout", 60),
+                        path(section, ClusterSettings.CUSTOM_CONF),
+                        (int) section.get(ClusterSettings.PG_CTL_TIMEOUT).toSeconds(),
                         overrides(section),
                         ScriptsReader.read(section));
         authentication.warnAboutTheRest();
@@ -106,7 +94,7 @@ final class PostgresqlReader {
     static List<String> baseBackup(Section section) {
         return ToolOptions.read(
                 section,
-                "basebackup",
+                ClusterSettings.BASEBACKUP.name(),
                 option ->
                         RESERVED_FOR_BASE_BACKUP.contains(ToolOptions.nameOf(option))
                                 && !option.startsWith(COMPRESSED_ON_ITS_WAY));
@@ -119,13 +107,13 @@ final class PostgresqlReader {
         return new HostPort(everywhere ? "localhost" : first, listen.port());
     }
 
-    /// A file may be written on another machine than it is for, so this is no error here; the agent
-    /// refuses to start with it.
+    /// A missing executable is only a warning, because the file may be validated on another
+    /// machine. The agent refuses to start in that case.
     private static @Nullable Path programsDirectory(Section section) {
-        Path directory = path(section, "bin_dir");
+        Path directory = path(section, PostgresqlSchema.BIN_DIR);
         if (directory != null && !Files.isExecutable(directory.resolve("postgres"))) {
             section.warn(
-                    "bin_dir",
+                    PostgresqlSchema.BIN_DIR,
                     "found no program postgres in "
                             + directory
                             + " on this machine; expected the directory that has postgres,"
@@ -134,27 +122,25 @@ final class PostgresqlReader {
         return directory;
     }
 
-    private static @Nullable Path path(Section section, String name) {
-        String text = section.word(name);
+    private static @Nullable Path path(Section section, SettingDefinition<String> setting) {
+        String text = section.find(setting);
         return text == null || text.isBlank() ? null : Path.of(text);
     }
 
     private static Map<String, String> programs(Section section) {
         Map<String, String> names = new TreeMap<>();
-        for (String program : PROGRAMS) {
-            String name = section.word(program);
-            if (name != null && name.indexOf('/') >= 0) {
-                YamlValue value = section.value(program);
-                if (value != null) {
-                    section.wrong(program, value, "a file name, without a directory");
-                }
-            } else if (name != null && program.equals(POSTGRES) && !name.equals(POSTGRES)) {
-                YamlValue value = section.value(program);
-                if (value != null) {
-                    section.wrong(
-                            program, value, "postgres: by this name its processes are fenced");
-                }
-            } else if (name != null) {
+        for (SettingDefinition<String> setting : PostgresqlSchema.BIN_NAMES) {
+            String program = setting.name();
+            String name = section.find(setting);
+            YamlValue value = section.value(setting);
+            if (name == null || value == null) {
+                continue;
+            }
+            if (name.indexOf('/') >= 0) {
+                section.wrong(program, value, "a file name, without a directory");
+            } else if (program.equals(POSTGRES) && !name.equals(POSTGRES)) {
+                section.wrong(program, value, "postgres: by this name its processes are fenced");
+            } else {
                 names.put(program, name);
             }
         }
@@ -163,42 +149,38 @@ final class PostgresqlReader {
     }
 
     private static PostgresqlSettings.Login replication(Section authentication) {
-        Section section = authentication.section("replication");
-        section.requiredText("username", "the user that standbys replicate as");
-        return login(section);
+        LoginSchema schema = PostgresqlSchema.REPLICATION;
+        Section section = authentication.section(schema.role());
+        section.required(schema.username(), "the user that standbys replicate as");
+        return login(section, schema);
     }
 
-    private static PostgresqlSettings.Login login(Section section) {
+    private static PostgresqlSettings.Login role(Section authentication, LoginSchema schema) {
+        return login(authentication.section(schema.role()), schema);
+    }
+
+    private static PostgresqlSettings.Login login(Section section, LoginSchema schema) {
         SortedMap<String, String> tls = new TreeMap<>();
-        for (String name : TLS_PARAMETERS) {
-            String text = section.word(name);
+        for (SettingDefinition<String> parameter : schema.connectionParameters()) {
+            String text = section.word(parameter.name());
             if (text != null) {
-                tls.put(name, text);
+                tls.put(parameter.name(), text);
             }
         }
-        if (section.has("sslmode")) {
-            section.choice(
-                    "sslmode",
-                    "prefer",
-                    "disable",
-                    "allow",
-                    "prefer",
-                    "require",
-                    "verify-ca",
-                    "verify-full");
-        }
+        // The mode was taken as it is written. Reading it by its type validates it.
+        var _ = section.find(schema.sslMode());
         PostgresqlSettings.Login login =
                 new PostgresqlSettings.Login(
-                        section.word("username"),
-                        section.secret("password"),
+                        section.find(schema.username()),
+                        section.secret(schema.password()),
                         tls,
-                        section.secret("sslpassword"));
+                        section.secret(schema.sslPassword()));
         section.warnAboutTheRest();
         return login;
     }
 
     private static SortedMap<String, String> parameters(Section section) {
-        Map<String, YamlValue.Scalar> written = section.scalars("parameters");
+        Map<String, YamlValue.Scalar> written = section.scalars(PostgresqlSchema.PARAMETERS);
         for (Map.Entry<String, YamlValue.Scalar> entry : written.entrySet()) {
             ParameterCheck.check(section, entry.getKey(), entry.getValue());
             if (PostgresqlSettings.CLUSTER_WIDE.contains(entry.getKey())) {
@@ -225,17 +207,11 @@ final class PostgresqlReader {
     }
 
     private static PostgresqlSettings.Overrides overrides(Section section) {
-        section.warn("use_slots", "counts only in the dynamic configuration, ignored");
-        return new PostgresqlSettings.Overrides(
-                section.flag("use_pg_rewind"),
-                section.flag("remove_data_directory_on_rewind_failure"),
-                section.flag("remove_data_directory_on_diverged_timelines"));
-    }
-
-    private static void pending(Section section) {
-        section.ignore("replica_method");
         section.warn(
-                "config_base_name",
-                "the files are called postgresql.conf and postgresql.base.conf, ignored");
+                PostgresqlSchema.USE_SLOTS, "counts only in the dynamic configuration, ignored");
+        return new PostgresqlSettings.Overrides(
+                section.find(ClusterSettings.USE_PG_REWIND),
+                section.find(ClusterSettings.REMOVE_ON_REWIND_FAILURE),
+                section.find(ClusterSettings.REMOVE_ON_DIVERGED_TIMELINES));
     }
 }

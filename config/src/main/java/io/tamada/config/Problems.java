@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.SettingsSchema;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ public final class Problems {
     private record Unknown(String section, String key, YamlValue value) {}
 
     private String sentence(Unknown one) {
-        return prefix(KnownKeys.path(one.section(), SafeText.printable(one.key())))
+        return prefix(SettingsSchema.key(one.section(), SafeText.printable(one.key())))
                 + "unknown key, ignored"
                 + known.hint(one.section(), one.key(), one.value());
     }

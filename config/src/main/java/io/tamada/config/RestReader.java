@@ -1,9 +1,9 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
+import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.rest.tls.CipherList;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,41 +13,33 @@ final class RestReader {
     private RestReader() {}
 
     static RestSettings read(Section section) {
-        HostPort listen = Addresses.listener(section, "listen");
-        HostPort connect = Addresses.optional(section, "connect_address", listen.port());
+        HostPort listen = Addresses.listener(section, RestSchema.LISTEN);
+        HostPort connect = Addresses.optional(section, RestSchema.CONNECT_ADDRESS, listen.port());
         RestSettings settings =
                 new RestSettings(
                         listen,
                         connect == null ? listen : connect,
                         tls(section),
                         credentials(section),
-                        RestSettings.VerifyClient.valueOf(
-                                section.choice(
-                                                "verify_client",
-                                                "none",
-                                                "none",
-                                                "optional",
-                                                "required")
-                                        .toUpperCase(Locale.ROOT)),
-                        section.texts("allowlist"),
-                        section.flag("allowlist_include_members", false),
-                        headers(section, "http_extra_headers"),
-                        headers(section, "https_extra_headers"));
+                        section.get(RestSchema.VERIFY_CLIENT),
+                        section.texts(RestSchema.ALLOWLIST),
+                        section.get(RestSchema.ALLOWLIST_INCLUDE_MEMBERS),
+                        headers(section, RestSchema.HTTP_EXTRA_HEADERS),
+                        headers(section, RestSchema.HTTPS_EXTRA_HEADERS));
         needsAuthorities(section, settings);
-        section.ignore("request_queue_size", "server_tokens", "thread_pool_size");
         section.warnAboutTheRest();
         return settings;
     }
 
     private static RestSettings.@Nullable Tls tls(Section section) {
-        String certfile = section.word("certfile");
-        String keyfile = section.word("keyfile");
-        Secret password = section.secret("keyfile_password");
-        String cafile = section.word("cafile");
-        String ciphers = section.text("ciphers");
+        String certfile = section.find(RestSchema.CERTFILE);
+        String keyfile = section.find(RestSchema.KEYFILE);
+        Secret password = section.secret(RestSchema.KEYFILE_PASSWORD);
+        String cafile = section.find(RestSchema.CAFILE);
+        String ciphers = section.find(RestSchema.CIPHERS);
         checkCiphers(section, ciphers);
         if (certfile == null || certfile.isEmpty()) {
-            section.warn("keyfile", "has no effect without restapi.certfile");
+            section.warn(RestSchema.KEYFILE, "has no effect without restapi.certfile");
             return null;
         }
         return new RestSettings.Tls(certfile, keyfile, password, cafile, ciphers);
@@ -60,7 +52,7 @@ final class RestReader {
         CipherList list = CipherList.of(ciphers);
         if (!list.unknown().isEmpty() || list.suites().isEmpty()) {
             section.warn(
-                    "ciphers",
+                    RestSchema.CIPHERS,
                     (list.unknown().isEmpty()
                                     ? "it names no suite"
                                     : "not understood: " + String.join(", ", list.unknown()))
@@ -71,21 +63,21 @@ final class RestReader {
     }
 
     private static RestSettings.@Nullable Credentials credentials(Section section) {
-        Secret together = section.secret("auth");
+        Secret together = section.secret(RestSchema.AUTH);
         if (!section.has("authentication")) {
             return together == null ? null : oldForm(section, together.reveal());
         }
         Section inner = section.section("authentication");
-        String username = inner.requiredText("username", "a user name");
-        Secret password = inner.secret("password");
-        if (!inner.has("password")) {
-            inner.missing("password", "a password");
+        String username = inner.required(RestSchema.USERNAME, "a user name");
+        Secret password = inner.secret(RestSchema.PASSWORD);
+        if (!inner.has(RestSchema.PASSWORD)) {
+            inner.missing(RestSchema.PASSWORD, "a password");
         }
         inner.warnAboutTheRest();
         return new RestSettings.Credentials(username, password == null ? new Secret("") : password);
     }
 
-    /// `user:password` in one, as older files have it.
+    /// Parses the older form `user:password`.
     private static RestSettings.@Nullable Credentials oldForm(Section section, String text) {
         int colon = text.indexOf(':');
         if (colon <= 0) {
@@ -97,22 +89,24 @@ final class RestReader {
                 text.substring(0, colon), new Secret(text.substring(colon + 1)));
     }
 
-    /// A client certificate cannot be verified without authorities, so nobody could be let in.
+    /// Without CA certificates, no client certificate could be verified and no client be accepted.
     private static void needsAuthorities(Section section, RestSettings settings) {
-        YamlValue verify = section.value("verify_client");
+        YamlValue verify = section.value(RestSchema.VERIFY_CLIENT);
         if (verify == null || settings.verifyClient() == RestSettings.VerifyClient.NONE) {
             return;
         }
         if (settings.tls() == null) {
-            section.missing("certfile", "a certificate, because restapi.verify_client is set");
+            section.missing(
+                    RestSchema.CERTFILE, "a certificate, because restapi.verify_client is set");
         } else if (settings.tls().cafile() == null) {
-            section.missing("cafile", "a file of authorities, because verify_client is set");
+            section.missing(
+                    RestSchema.CAFILE, "a file of authorities, because verify_client is set");
         }
     }
 
-    private static Map<String, String> headers(Section section, String name) {
+    private static Map<String, String> headers(Section section, SettingDefinition<?> setting) {
         Map<String, String> headers = new LinkedHashMap<>();
-        section.scalars(name).forEach((key, value) -> headers.put(key, value.text()));
+        section.scalars(setting).forEach((key, value) -> headers.put(key, value.text()));
         return headers;
     }
 }

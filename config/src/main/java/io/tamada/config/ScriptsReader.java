@@ -1,5 +1,6 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
@@ -7,54 +8,60 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the user's commands out of `postgresql` and `bootstrap`.
+/// Reads the user's commands from `postgresql` and `bootstrap`.
 final class ScriptsReader {
 
-    private static final List<String> CALLBACKS =
-            List.of("on_start", "on_stop", "on_restart", "on_reload", "on_role_change");
-
-    private static final List<String> OF_A_BOOTSTRAP =
+    /// The keys of a method for creating a standby that are not passed to its command.
+    private static final List<String> REPLICA_KEYS =
             List.of(
-                    "command",
-                    "no_params",
-                    "keep_existing_recovery_conf",
-                    "recovery_conf",
+                    ClusterSettings.METHOD_COMMAND.name(),
+                    ClusterSettings.METHOD_KEEP_DATA.name(),
+                    ClusterSettings.METHOD_NO_PARAMS.name());
+
+    /// The keys of a bootstrap method that are not passed to its command. The agent supplies
+    /// `scope` and `datadir` itself.
+    private static final List<String> BOOTSTRAP_KEYS =
+            List.of(
+                    BootstrapSchema.METHOD_COMMAND.name(),
+                    BootstrapSchema.METHOD_NO_PARAMS.name(),
+                    BootstrapSchema.METHOD_KEEP_RECOVERY_CONF.name(),
+                    BootstrapSchema.METHOD_RECOVERY_CONF.name(),
                     "scope",
                     "datadir");
 
     private ScriptsReader() {}
 
     static Scripts read(Section section) {
-        Section callbacks = section.section("callbacks");
+        Section callbacks = section.section(ClusterSettings.CALLBACKS);
         SortedMap<String, String> commands = new TreeMap<>();
-        for (String name : CALLBACKS) {
-            String command = callbacks.text(name);
+        for (var callback : ClusterSettings.CALLBACK_COMMANDS) {
+            String command = callbacks.find(callback);
             if (command != null && !command.isBlank()) {
-                commands.put(name, command);
+                commands.put(callback.name(), command);
             }
         }
         callbacks.warnAboutTheRest();
         return new Scripts(
                 commands,
-                section.text("before_stop"),
-                section.text("pre_promote"),
+                section.find(ClusterSettings.BEFORE_STOP),
+                section.find(ClusterSettings.PRE_PROMOTE),
                 null,
                 described(section),
                 methods(section));
     }
 
-    /// The old name counts where the new one is absent.
+    /// The older name of the setting is used only if the current one is absent.
     private static List<ReplicaMethod> methods(Section section) {
         List<String> names =
-                section.has("create_replica_methods")
-                        ? section.texts("create_replica_methods")
-                        : section.texts("create_replica_method");
-        section.ignore("create_replica_method");
+                section.has(ClusterSettings.REPLICA_METHODS)
+                        ? section.texts(ClusterSettings.REPLICA_METHODS)
+                        : section.texts(ClusterSettings.REPLICA_METHOD);
         List<ReplicaMethod> methods = new ArrayList<>();
         for (String name : names) {
             methods.add(
@@ -65,7 +72,7 @@ final class ScriptsReader {
         return methods;
     }
 
-    /// Whatever has a command of its own: `standby_cluster` in the store may name it.
+    /// Returns every method that has a command, because `standby_cluster` may name any of them.
     private static SortedMap<String, ReplicaMethod> described(Section section) {
         SortedMap<String, ReplicaMethod> methods = new TreeMap<>();
         section.tree()
@@ -73,27 +80,27 @@ final class ScriptsReader {
                 .forEach(
                         (name, value) -> {
                             if (value instanceof YamlValue.Mapping mapping
-                                    && mapping.entries().containsKey("command")) {
+                                    && mapping.entries()
+                                            .containsKey(ClusterSettings.METHOD_COMMAND.name())) {
                                 methods.put(name, method(section, name));
                             }
                         });
         return methods;
     }
 
-    /// A method without a section of its own is a command of that name.
+    /// If a method has no section, its name is its command.
     private static ReplicaMethod method(Section section, String name) {
         Section own = section.section(name);
-        SequencedMap<String, String> options =
-                options(own, List.of("command", "keep_data", "no_params"));
+        SequencedMap<String, String> options = options(own, REPLICA_KEYS);
         return new ReplicaMethod(
                 name,
-                own.text("command", name),
-                own.flag("keep_data", false),
-                own.flag("no_params", false),
+                Objects.requireNonNullElse(own.find(ClusterSettings.METHOD_COMMAND), name),
+                own.get(ClusterSettings.METHOD_KEEP_DATA),
+                own.get(ClusterSettings.METHOD_NO_PARAMS),
                 options);
     }
 
-    /// The other settings of a method, which its command is given.
+    /// Returns the other keys of a method, which are passed to its command as options.
     private static SequencedMap<String, String> options(Section own, List<String> reserved) {
         SequencedMap<String, String> options = new LinkedHashMap<>();
         for (Map.Entry<String, YamlValue> entry : own.tree().entries().entrySet()) {
@@ -107,21 +114,21 @@ final class ScriptsReader {
         return options;
     }
 
-    /// Null for initdb.
+    /// Returns the custom bootstrap method, or null if initdb is used.
     static @Nullable CustomBootstrap bootstrap(Section section) {
-        YamlValue chosen = section.value("method");
-        String method = section.text("method", "initdb");
-        if (chosen == null || method.equals("initdb")) {
+        String method = section.get(BootstrapSchema.METHOD);
+        if (method.equals("initdb")) {
             return null;
         }
         Section own = section.section(method);
-        String command = own.text("command");
+        String command = own.find(BootstrapSchema.METHOD_COMMAND);
         if (command == null || command.isBlank()) {
-            own.missing("command", "the command that makes the data directory");
+            own.missing(
+                    BootstrapSchema.METHOD_COMMAND, "the command that makes the data directory");
             return null;
         }
         SortedMap<String, String> recovery = new TreeMap<>();
-        own.scalars("recovery_conf")
+        own.scalars(BootstrapSchema.METHOD_RECOVERY_CONF)
                 .forEach(
                         (name, value) -> {
                             if (value.value() != null) {
@@ -131,10 +138,10 @@ final class ScriptsReader {
         CustomBootstrap custom =
                 new CustomBootstrap(
                         command,
-                        own.flag("no_params", false),
-                        own.flag("keep_existing_recovery_conf", false),
+                        own.get(BootstrapSchema.METHOD_NO_PARAMS),
+                        own.get(BootstrapSchema.METHOD_KEEP_RECOVERY_CONF),
                         recovery,
-                        options(own, OF_A_BOOTSTRAP));
+                        options(own, BOOTSTRAP_KEYS));
         own.warnAboutTheRest();
         return custom;
     }

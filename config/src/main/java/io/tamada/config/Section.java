@@ -1,25 +1,25 @@
 package io.tamada.config;
 
 import io.tamada.core.cluster.TruthValue;
-import io.tamada.core.time.Durations;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
+import io.tamada.platform.settings.SettingsSchema;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One mapping of the settings, read key by key. A mistake becomes a problem and reading goes
-/// on with the default, so that one run reports every mistake. Keys that nobody asked for are
-/// unknown, see [#warnAboutTheRest()].
+/// One mapping of a YAML document, from which the readers take settings by their definitions. An
+/// invalid value is recorded as a problem and the default is used, so that one run reports all
+/// errors. [#warnAboutTheRest()] reports the keys that the schema does not have.
 final class Section {
 
     private static final Pattern UNMEANT =
@@ -31,12 +31,36 @@ final class Section {
     private final Problems problems;
     private final String path;
     private final YamlValue.Mapping mapping;
+    private final SettingsSchema schema;
+
+    /// The key of this section in the schema. It differs from the path where the user has chosen a
+    /// name, and below `bootstrap.dcs`.
+    private final String schemaKey;
+
+    /// The keys that were read. Some are not in the schema, because the user has chosen them.
     private final Set<String> known = new LinkedHashSet<>();
 
-    Section(Problems problems, String path, YamlValue.Mapping mapping) {
+    private Section(
+            Problems problems,
+            String path,
+            YamlValue.Mapping mapping,
+            SettingsSchema schema,
+            String schemaKey) {
         this.problems = problems;
         this.path = path;
         this.mapping = mapping;
+        this.schema = schema;
+        this.schemaKey = schemaKey;
+    }
+
+    /// Returns the top level of a document.
+    static Section root(Problems problems, YamlValue.Mapping document, SettingsSchema schema) {
+        return new Section(problems, "", document, schema, "");
+    }
+
+    /// Returns this mapping as the given section of a schema.
+    Section describedBy(SettingsSchema other, String key) {
+        return new Section(problems, path, mapping, other, key);
     }
 
     Problems problems() {
@@ -44,7 +68,7 @@ final class Section {
     }
 
     String key(String name) {
-        return path.isEmpty() ? name : path + "." + name;
+        return SettingsSchema.key(path, name);
     }
 
     Origin origin() {
@@ -55,7 +79,7 @@ final class Section {
         return mapping.entries().keySet();
     }
 
-    /// The value under a key; null when it is absent or written without a value.
+    /// Returns the value under a key, or null if the key is absent or has no value.
     @Nullable YamlValue value(String name) {
         known.add(name);
         YamlValue value = mapping.entries().get(name);
@@ -64,29 +88,63 @@ final class Section {
                 : value;
     }
 
+    @Nullable YamlValue value(SettingDefinition<?> setting) {
+        return value(setting.name());
+    }
+
     boolean has(String name) {
         return value(name) != null;
     }
 
-    /// The section under a key; an empty one when it is absent.
+    boolean has(SettingDefinition<?> setting) {
+        return has(setting.name());
+    }
+
+    /// Returns the section under a key. It is empty if the key is absent.
     Section section(String name) {
         YamlValue value = value(name);
-        if (value instanceof YamlValue.Mapping inner) {
-            return new Section(problems, key(name), inner);
-        }
-        if (value != null) {
+        if (value != null && !(value instanceof YamlValue.Mapping)) {
             problems.error(value.origin(), key(name), value.kind(), "a mapping");
         }
-        Origin here = value == null ? origin() : value.origin();
-        return new Section(problems, key(name), new YamlValue.Mapping(here, Map.of()));
+        YamlValue.Mapping inner =
+                value instanceof YamlValue.Mapping given
+                        ? given
+                        : new YamlValue.Mapping(
+                                value == null ? origin() : value.origin(), Map.of());
+        String declared = schema.namesIn(schemaKey).contains(name) ? name : SettingsSchema.ANY_NAME;
+        return new Section(
+                problems, key(name), inner, schema, SettingsSchema.key(schemaKey, declared));
+    }
+
+    Section section(SettingDefinition<?> setting) {
+        return section(setting.name());
+    }
+
+    /// Returns the section for one item of a setting that is a list of mappings.
+    Section item(SettingDefinition<?> list, YamlValue.Mapping item) {
+        return new Section(
+                problems,
+                key(list.name()),
+                item,
+                schema,
+                SettingsSchema.key(list.key(), SettingsSchema.ANY_NAME));
+    }
+
+    /// Returns the value of a setting of this section, or its default.
+    <T> T get(SettingDefinition<T> setting) {
+        return setting.orDefault(find(setting));
     }
 
     /// Returns the value of a setting of this section, or null if it is absent or invalid.
-    @SuppressWarnings("unchecked") // Each case returns the Java type that its SettingType names.
     <T> @Nullable T find(SettingDefinition<T> setting) {
-        String name = setting.name();
+        return find(setting.name(), setting);
+    }
+
+    /// As [#find(SettingDefinition)], for a setting whose name the user has chosen.
+    @SuppressWarnings("unchecked") // Each case returns the Java type that its SettingType names.
+    <T> @Nullable T find(String name, SettingDefinition<T> setting) {
         if (setting.isSecret()) {
-            return secret(name) instanceof Secret(String text) ? (T) text : null;
+            return secret(setting) instanceof Secret(String text) ? (T) text : null;
         }
         YamlValue value = value(name);
         return value == null ? null : (T) parse(name, setting.type(), value);
@@ -95,10 +153,10 @@ final class Section {
     private @Nullable Object parse(String name, SettingType<?> type, YamlValue value) {
         String written = value instanceof YamlValue.Scalar scalar ? scalar.text() : "";
         return switch (type) {
-            case SettingType.BooleanType() -> flag(name);
-            case SettingType.TextType() -> text(name);
+            case SettingType.BooleanType() -> checked(name, value, asFlag(value), "true or false");
+            case SettingType.TextType() -> asText(name, value, "text");
             case SettingType.NameType() -> word(name);
-            case SettingType.TextListType() -> textsOrNull(name);
+            case SettingType.TextListType() -> asTexts(name, value);
             case SettingType.IntegerType integer ->
                     checked(
                             name,
@@ -124,6 +182,8 @@ final class Section {
                                             ? (on ? "on" : "off")
                                             : written),
                             "one of " + String.join(", ", choice.words().keySet()));
+            case SettingType.CustomType<?> _ ->
+                    throw new IllegalArgumentException(key(name) + " has a parser of its own");
         };
     }
 
@@ -135,17 +195,11 @@ final class Section {
         return parsed;
     }
 
-    /// Text. A number is taken as text where it reads the same; `yes` and `0600` do not.
-    @Nullable String text(String name) {
-        YamlValue value = value(name);
-        return value == null ? null : asText(name, value, "text");
-    }
-
-    /// A name, a path, a user: text at whose ends nobody means a blank. It is refused and not cut
-    /// off, because another name is another cluster, and another path other data.
+    /// Reads a name, a path or a user name. White space at its ends is an error and is not removed,
+    /// because a different name is a different cluster, and a different path is different data.
     @Nullable String word(String name) {
-        String text = text(name);
         YamlValue value = value(name);
+        String text = value == null ? null : asText(name, value, "text");
         if (text == null || value == null) {
             return text;
         }
@@ -157,8 +211,8 @@ final class Section {
         return text.strip();
     }
 
-    /// Patroni takes both as they are, too. A shell or a deployment tool was meant to replace the
-    /// variable, and `docker run --env-file` keeps quotation marks.
+    /// Warns about a variable that a shell or a deployment tool should have replaced, and about the
+    /// quotation marks that `docker run --env-file` keeps. Patroni also uses both literally.
     private void warnAboutLeftovers(String name, String text) {
         if (VARIABLE.matcher(text).find()) {
             warn(
@@ -170,30 +224,22 @@ final class Section {
         }
     }
 
-    String word(String name, String absent) {
-        String text = word(name);
-        return text == null ? absent : text;
-    }
-
-    String text(String name, String absent) {
-        String text = text(name);
-        return text == null ? absent : text;
-    }
-
-    /// Text that must be there and not be empty.
-    String requiredText(String name, String expected) {
+    /// Reads a name that must be present and not blank.
+    String required(SettingDefinition<String> setting, String expected) {
+        String name = setting.name();
         YamlValue value = value(name);
         String text = value == null ? null : asText(name, value, expected);
         if (value == null || (text != null && text.isBlank())) {
             missing(name, expected);
             return "";
         }
-        return text == null ? "" : word(name, "");
+        return text == null ? "" : Objects.requireNonNullElse(word(name), "");
     }
 
-    /// A secret is one line: a line end behind it comes from a block or a file, not from a
-    /// password.
-    @Nullable Secret secret(String name) {
+    /// Reads a secret, which is one line. A trailing line break comes from a YAML block or from a
+    /// file, and is not part of the secret. No message shows the value.
+    @Nullable Secret secret(SettingDefinition<?> setting) {
+        String name = setting.name();
         YamlValue value = value(name);
         if (value == null) {
             warnAboutNoSecret(name);
@@ -221,12 +267,12 @@ final class Section {
         return new Secret(line);
     }
 
-    /// Without what an editor or a block has put around it.
+    /// Removes a byte order mark and trailing line breaks.
     static String line(String secret) {
         return TextFile.unmarked(secret).replaceFirst("[\\r\\n]+$", "");
     }
 
-    /// To YAML it is a comment or an anchor what begins with # or &.
+    /// YAML reads an unquoted value that begins with # or & as a comment or an anchor.
     private void warnAboutNoSecret(String name) {
         if (mapping.entries().get(name) instanceof YamlValue.Scalar(var origin, _, String text)
                 && text.isEmpty()) {
@@ -247,7 +293,8 @@ final class Section {
         return null;
     }
 
-    /// A number such as 0600 is not what it looks like to Patroni (octal), so it is refused.
+    /// A number is accepted as text only if YAML preserves its spelling. Patroni reads 0600 as an
+    /// octal number and `yes` as a Boolean value, so both are refused.
     private static @Nullable String textOf(YamlValue.Scalar scalar) {
         return switch (scalar.value()) {
             case String text -> text;
@@ -258,48 +305,31 @@ final class Section {
         };
     }
 
-    int integer(String name, int absent, int minimum, int maximum) {
-        return (int) number(name, absent, minimum, maximum);
+    /// Reads an integer that may exceed the range of `int` and must not be negative.
+    long unsignedLong(SettingDefinition<Long> setting) {
+        YamlValue value = value(setting);
+        Long number = value == null ? null : asNumber(value);
+        if (value != null && (number == null || number < 0)) {
+            wrong(setting.name(), value, range(0, Integer.MAX_VALUE));
+            return setting.requireDefault();
+        }
+        return setting.orDefault(number);
     }
 
-    long number(String name, long absent, long minimum, long maximum) {
-        YamlValue value = value(name);
-        if (value == null) {
-            return absent;
-        }
-        Long number = asNumber(value);
-        if (number == null || number < minimum || number > maximum) {
-            wrong(name, value, range(minimum, maximum));
-            return absent;
-        }
-        return number;
-    }
-
-    /// A length of time, in whole seconds.
-    int seconds(String name, int absent) {
-        YamlValue value = value(name);
-        Duration time =
-                value instanceof YamlValue.Scalar scalar ? Durations.parse(scalar.text()) : null;
-        if (value != null && time == null) {
-            wrong(name, value, "a length of time such as 60 or 1min");
-        }
-        return time == null ? absent : (int) time.toSeconds();
-    }
-
-    private static String range(long minimum, long maximum) {
-        return maximum == Integer.MAX_VALUE || maximum == Long.MAX_VALUE
+    private static String range(int minimum, int maximum) {
+        return maximum == Integer.MAX_VALUE
                 ? "an integer of at least " + minimum
                 : "an integer from " + minimum + " to " + maximum;
     }
 
-    /// An integer, also one in quotes, which Patroni accepts as well.
+    /// Reads an integer. Like Patroni, this method also accepts one in quotes.
     static @Nullable Long asNumber(YamlValue value) {
         if (!(value instanceof YamlValue.Scalar scalar)) {
             return null;
         }
         return switch (scalar.value()) {
             case Long number -> number;
-            // 30.0 and 1.048576e+06 are what programs write that know only one kind of number.
+            // Programs that have only floating-point numbers write 30.0 and 1.048576e+06.
             case Double number -> whole(number.toString());
             case String text -> whole(text.strip());
             case null, default -> null;
@@ -317,57 +347,14 @@ final class Section {
         }
     }
 
-    boolean flag(String name, boolean absent) {
-        Boolean flag = flag(name);
-        return flag == null ? absent : flag;
-    }
-
-    /// A boolean, also in the spellings that Patroni reads from text (`"true"`, `"on"`, `"0"`).
-    @Nullable Boolean flag(String name) {
-        YamlValue value = value(name);
-        if (value == null) {
-            return null;
-        }
-        Boolean flag = asFlag(value);
-        if (flag == null) {
-            wrong(name, value, "true or false");
-        }
-        return flag;
-    }
-
-    static @Nullable Boolean asFlag(YamlValue value) {
+    /// Reads a Boolean value, also in the spellings that Patroni accepts in quotes, such as `"on"`.
+    private static @Nullable Boolean asFlag(YamlValue value) {
         return value instanceof YamlValue.Scalar scalar
                 ? scalar.value() instanceof Boolean truth ? truth : TruthValue.of(scalar.text())
                 : null;
     }
 
-    /// One of a few words; `on` and `off` are found whether or not they are quoted.
-    String choice(String name, String absent, String... choices) {
-        YamlValue value = value(name);
-        if (value == null) {
-            return absent;
-        }
-        String written =
-                value instanceof YamlValue.Scalar scalar
-                        ? scalar.value() instanceof Boolean truth
-                                ? (truth ? "on" : "off")
-                                : scalar.text().strip()
-                        : "";
-        for (String choice : choices) {
-            if (choice.equalsIgnoreCase(written)) {
-                return choice;
-            }
-        }
-        wrong(name, value, "one of " + String.join(", ", choices));
-        return absent;
-    }
-
-    /// A list of texts; a single text counts as a list of one.
-    @Nullable List<String> textsOrNull(String name) {
-        YamlValue value = value(name);
-        if (value == null) {
-            return null;
-        }
+    private List<String> asTexts(String name, YamlValue value) {
         List<String> texts = new ArrayList<>();
         if (value instanceof YamlValue.Listing list) {
             for (YamlValue item : list.items()) {
@@ -384,13 +371,14 @@ final class Section {
         return Collections.unmodifiableList(texts);
     }
 
-    List<String> texts(String name) {
-        List<String> texts = textsOrNull(name);
-        return texts == null ? List.of() : texts;
+    /// Returns a list, which is empty if the setting is absent.
+    List<String> texts(SettingDefinition<List<String>> setting) {
+        return Objects.requireNonNullElse(find(setting), List.of());
     }
 
-    /// A mapping of free keys to scalars.
-    Map<String, YamlValue.Scalar> scalars(String name) {
+    /// Reads a mapping whose keys the user chooses and whose values are scalars.
+    Map<String, YamlValue.Scalar> scalars(SettingDefinition<?> setting) {
+        String name = setting.name();
         Map<String, YamlValue.Scalar> scalars = new LinkedHashMap<>();
         for (Map.Entry<String, YamlValue> entry : section(name).mapping.entries().entrySet()) {
             if (entry.getValue() instanceof YamlValue.Scalar scalar) {
@@ -412,7 +400,7 @@ final class Section {
 
     void missing(String name, String expected) {
         if (problems.isWrong(path)) {
-            // It is no section at all.
+            // The section itself has been reported as invalid.
             return;
         }
         YamlValue value = mapping.entries().get(name);
@@ -420,13 +408,17 @@ final class Section {
         problems.error(here, key(name), "nothing", expected);
     }
 
+    void missing(SettingDefinition<?> setting, String expected) {
+        missing(setting.name(), expected);
+    }
+
     void wrong(String name, YamlValue value, String expected) {
         problems.error(value.origin(), key(name), value, expected);
     }
 
-    /// Reports a value further down, unless that was done already.
+    /// Reports a value at any depth below this section, unless it has been reported already.
     ///
-    /// @param path from here, with dots; names of parameters may have dots of their own.
+    /// @param path relative to this section, with dots. The name of a parameter may contain dots.
     void wrongBelow(String path, String expected) {
         YamlValue value = mapping;
         String rest = path;
@@ -446,7 +438,7 @@ final class Section {
         }
     }
 
-    /// Refuses a setting that Tamada does not have yet, where it is given.
+    /// Reports an error if a setting that Tamada does not support is present.
     void refuse(String name, String why) {
         YamlValue value = value(name);
         if (value != null) {
@@ -454,7 +446,7 @@ final class Section {
         }
     }
 
-    /// Says something of a setting, where it is given.
+    /// Adds a warning if the setting is present.
     void warn(String name, String why) {
         YamlValue value = value(name);
         if (value != null) {
@@ -462,13 +454,18 @@ final class Section {
         }
     }
 
-    /// Accepts keys that mean nothing to the agent.
-    void ignore(String... names) {
-        known.addAll(List.of(names));
+    void warn(SettingDefinition<?> setting, String why) {
+        warn(setting.name(), why);
     }
 
-    /// To be called when all keys have been asked for.
+    /// Accepts a key that the user has chosen and that no reader reads.
+    void ignore(String name) {
+        known.add(name);
+    }
+
+    /// Warns about the keys that are neither in the schema nor have been read. Call this last.
     void warnAboutTheRest() {
+        known.addAll(schema.namesIn(schemaKey));
         problems.knows(path, known);
         for (Map.Entry<String, YamlValue> entry : mapping.entries().entrySet()) {
             if (!known.contains(entry.getKey())) {

@@ -1,96 +1,107 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingsSchema;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What differs between two readings of the settings.
+/// The difference between two readings of a node's settings. Effective values are compared, so
+/// another spelling or an explicit default is not a change. The schema says which changes need a
+/// restart.
 ///
-/// @param changed keys that differ, in the order of the file's sections.
-/// @param needRestart those of them that count only after the agent has been restarted.
+/// @param changed the keys of the settings or sections that differ.
+/// @param needRestart those of the keys whose change takes effect only after a restart.
 public record SettingsChange(List<String> changed, List<String> needRestart) {
 
-    private enum Effect {
-        AT_ONCE,
-        AFTER_RESTART
+    /// @param label how the log names the change.
+    /// @param key the setting or section in the schema.
+    /// @param value selects its effective value.
+    private record ComparedValue(
+            String label, String key, Function<AgentSettings, @Nullable Object> value) {
+
+        boolean needsRestart() {
+            return NodeSchema.schema().settingsAt(key).stream()
+                    .anyMatch(setting -> setting.effect() == SettingEffect.RESTART);
+        }
     }
 
-    private record Setting(
-            String key, Effect effect, Function<AgentSettings, @Nullable Object> value) {}
-
-    /// The one list of what can be changed while the agent runs.
-    private static final List<Setting> SETTINGS =
+    /// Where [AgentSettings] holds the built-in settings. The settings of features need no entry.
+    private static final List<ComparedValue> BUILT_IN =
             List.of(
-                    restart("scope", AgentSettings::scope),
-                    restart("namespace", AgentSettings::namespace),
-                    restart("name", AgentSettings::name),
-                    restart("restapi.listen", s -> s.rest().listen()),
-                    reload("restapi.connect_address", s -> s.rest().connectAddress()),
-                    restart("restapi.certfile", s -> s.rest().tls()),
-                    restart("restapi.verify_client", s -> s.rest().verifyClient()),
-                    reload("restapi.authentication", s -> s.rest().authentication()),
-                    reload("restapi.allowlist", s -> s.rest().allowlist()),
-                    reload(
-                            "restapi.allowlist_include_members",
+                    setting(NodeSchema.SCOPE, AgentSettings::scope),
+                    setting(NodeSchema.NAMESPACE, AgentSettings::namespace),
+                    setting(NodeSchema.NAME, AgentSettings::name),
+                    setting(RestSchema.LISTEN, s -> s.rest().listen()),
+                    setting(RestSchema.CONNECT_ADDRESS, s -> s.rest().connectAddress()),
+                    setting(RestSchema.CERTFILE, s -> s.rest().tls()),
+                    setting(RestSchema.VERIFY_CLIENT, s -> s.rest().verifyClient()),
+                    section("restapi.authentication", s -> s.rest().authentication()),
+                    setting(RestSchema.ALLOWLIST, s -> s.rest().allowlist()),
+                    setting(
+                            RestSchema.ALLOWLIST_INCLUDE_MEMBERS,
                             s -> s.rest().allowlistIncludesMembers()),
-                    reload("restapi.http_extra_headers", s -> s.rest().httpExtraHeaders()),
-                    reload("restapi.https_extra_headers", s -> s.rest().httpsExtraHeaders()),
-                    restart(
-                            "etcd3",
+                    setting(RestSchema.HTTP_EXTRA_HEADERS, s -> s.rest().httpExtraHeaders()),
+                    setting(RestSchema.HTTPS_EXTRA_HEADERS, s -> s.rest().httpsExtraHeaders()),
+                    section(
+                            EtcdSchema.SECTION,
                             s ->
                                     s.tamada().followsEtcd()
                                             ? null
                                             : s.etcd3().withUsername(null).withPassword(null)),
-                    reload("etcd3.username", s -> s.etcd3().username()),
-                    reload("etcd3.password", s -> s.etcd3().password()),
-                    reload("bootstrap", AgentSettings::bootstrap),
-                    restart("postgresql.listen", s -> s.postgresql().listen()),
-                    reload("postgresql.connect_address", s -> s.postgresql().connectAddress()),
-                    reload("postgresql.proxy_address", s -> s.postgresql().proxyAddress()),
-                    restart("postgresql.data_dir", s -> s.postgresql().dataDirectory()),
-                    restart("postgresql.config_dir", s -> s.postgresql().configDirectory()),
-                    restart("postgresql.bin_dir", s -> s.postgresql().binaryDirectory()),
-                    restart("postgresql.bin_name", s -> s.postgresql().binaryNames()),
-                    restart("postgresql.database", s -> s.postgresql().database()),
-                    restart("postgresql.pgpass", s -> s.postgresql().passfile()),
-                    restart("postgresql.use_unix_socket", s -> s.postgresql().useUnixSocket()),
-                    restart(
-                            "postgresql.use_unix_socket_repl",
+                    setting(EtcdSchema.USERNAME, s -> s.etcd3().username()),
+                    setting(EtcdSchema.PASSWORD, s -> s.etcd3().password()),
+                    section("bootstrap", AgentSettings::bootstrap),
+                    setting(PostgresqlSchema.LISTEN, s -> s.postgresql().listen()),
+                    setting(PostgresqlSchema.CONNECT_ADDRESS, s -> s.postgresql().connectAddress()),
+                    setting(PostgresqlSchema.PROXY_ADDRESS, s -> s.postgresql().proxyAddress()),
+                    setting(PostgresqlSchema.DATA_DIR, s -> s.postgresql().dataDirectory()),
+                    setting(PostgresqlSchema.CONFIG_DIR, s -> s.postgresql().configDirectory()),
+                    setting(PostgresqlSchema.BIN_DIR, s -> s.postgresql().binaryDirectory()),
+                    section("postgresql.bin_name", s -> s.postgresql().binaryNames()),
+                    setting(PostgresqlSchema.DATABASE, s -> s.postgresql().database()),
+                    setting(PostgresqlSchema.PGPASS, s -> s.postgresql().passfile()),
+                    setting(PostgresqlSchema.USE_UNIX_SOCKET, s -> s.postgresql().useUnixSocket()),
+                    setting(
+                            PostgresqlSchema.USE_UNIX_SOCKET_REPL,
                             s -> s.postgresql().useUnixSocketForReplication()),
-                    reload("postgresql.authentication.superuser", s -> s.postgresql().superuser()),
-                    reload(
+                    section("postgresql.authentication.superuser", s -> s.postgresql().superuser()),
+                    section(
                             "postgresql.authentication.replication",
                             s -> s.postgresql().replication()),
-                    reload("postgresql.authentication.rewind", s -> s.postgresql().rewind()),
-                    reload("postgresql.parameters", s -> s.postgresql().parameters()),
-                    reload("postgresql.pg_hba", s -> s.postgresql().hba()),
-                    reload("postgresql.pg_ident", s -> s.postgresql().ident()),
-                    reload("postgresql.basebackup", s -> s.postgresql().baseBackupOptions()),
-                    reload("postgresql.recovery_conf", s -> s.postgresql().recoveryConf()),
-                    reload(
+                    section("postgresql.authentication.rewind", s -> s.postgresql().rewind()),
+                    setting(PostgresqlSchema.PARAMETERS, s -> s.postgresql().parameters()),
+                    setting(ClusterSettings.PG_HBA, s -> s.postgresql().hba()),
+                    setting(ClusterSettings.PG_IDENT, s -> s.postgresql().ident()),
+                    setting(ClusterSettings.BASEBACKUP, s -> s.postgresql().baseBackupOptions()),
+                    setting(ClusterSettings.RECOVERY_CONF, s -> s.postgresql().recoveryConf()),
+                    new ComparedValue(
                             "postgresql.callbacks, before_stop, create_replica_methods",
+                            ClusterSettings.CALLBACKS.key(),
                             s -> s.postgresql().scripts()),
-                    reload("postgresql.custom_conf", s -> s.postgresql().customConf()),
-                    reload(
-                            "postgresql.pg_ctl_timeout",
+                    setting(ClusterSettings.CUSTOM_CONF, s -> s.postgresql().customConf()),
+                    setting(
+                            ClusterSettings.PG_CTL_TIMEOUT,
                             s -> s.postgresql().stopAndStartTimeoutSeconds()),
-                    reload(
+                    new ComparedValue(
                             "postgresql.use_pg_rewind, remove_data_directory_on_*",
+                            ClusterSettings.USE_PG_REWIND.key(),
                             s -> s.postgresql().overrides()),
-                    reload("tags", AgentSettings::tags),
-                    restart("ctl", AgentSettings::ctl),
-                    restart("watchdog", AgentSettings::watchdog),
-                    restart("tamada.guard", s -> s.tamada().guard()),
-                    restart("tamada.node", s -> s.tamada().node()),
-                    restart("tamada.pooler", s -> s.tamada().pooler()),
-                    reload("tamada.webhooks", s -> s.tamada().webhooks()),
-                    reload("log", AgentSettings::log));
+                    section("tags", AgentSettings::tags),
+                    section("ctl", AgentSettings::ctl),
+                    section("watchdog", AgentSettings::watchdog),
+                    setting(TamadaSchema.GUARD, s -> s.tamada().guard()),
+                    section("tamada.node", s -> s.tamada().node()),
+                    section("tamada.pooler", s -> s.tamada().pooler()),
+                    section("tamada.webhooks", s -> s.tamada().webhooks()),
+                    section("log", AgentSettings::log));
 
     public SettingsChange {
         changed = List.copyOf(changed);
@@ -102,37 +113,45 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
     }
 
     static SettingsChange between(AgentSettings before, AgentSettings after) {
-        List<String> changed = new ArrayList<>();
-        List<String> needRestart = new ArrayList<>();
-        for (Setting setting : SETTINGS) {
-            if (!Objects.equals(setting.value().apply(before), setting.value().apply(after))) {
-                changed.add(setting.key());
-                if (setting.effect() == Effect.AFTER_RESTART) {
-                    needRestart.add(setting.key());
+        List<ComparedValue> all = new ArrayList<>(BUILT_IN);
+        SettingsSchema.ofFeatures(SettingScope.NODE)
+                .settings()
+                .forEach(setting -> all.add(ofFeature(setting)));
+        Set<String> changed = new LinkedHashSet<>();
+        Set<String> needRestart = new LinkedHashSet<>();
+        for (ComparedValue compared : all) {
+            if (!Objects.equals(compared.value().apply(before), compared.value().apply(after))) {
+                changed.add(compared.label());
+                if (compared.needsRestart()) {
+                    needRestart.add(compared.label());
                 }
             }
         }
-        for (var setting : SettingsSchema.ofFeatures(SettingScope.NODE).settings()) {
-            if (!Objects.equals(valueOf(before, setting), valueOf(after, setting))) {
-                changed.add(setting.key());
-                if (setting.effect() == SettingEffect.RESTART) {
-                    needRestart.add(setting.key());
-                }
-            }
-        }
-        return new SettingsChange(changed, needRestart);
+        return new SettingsChange(List.copyOf(changed), List.copyOf(needRestart));
     }
 
-    private static @Nullable Object valueOf(AgentSettings settings, SettingDefinition<?> setting) {
-        Object value = settings.values().find(setting);
-        return value == null ? setting.defaultValue() : value;
+    /// As with the built-in sections, the log names only the section if all its settings take
+    /// effect at the same time.
+    private static ComparedValue ofFeature(SettingDefinition<?> setting) {
+        boolean isUniform =
+                NodeSchema.schema().settingsAt(setting.section()).stream()
+                        .allMatch(other -> other.effect() == setting.effect());
+        return new ComparedValue(
+                isUniform ? setting.section() : setting.key(),
+                setting.key(),
+                settings -> {
+                    Object value = settings.values().find(setting);
+                    return value == null ? setting.defaultValue() : value;
+                });
     }
 
-    private static Setting reload(String key, Function<AgentSettings, @Nullable Object> value) {
-        return new Setting(key, Effect.AT_ONCE, value);
+    private static ComparedValue setting(
+            SettingDefinition<?> setting, Function<AgentSettings, @Nullable Object> value) {
+        return section(setting.key(), value);
     }
 
-    private static Setting restart(String key, Function<AgentSettings, @Nullable Object> value) {
-        return new Setting(key, Effect.AFTER_RESTART, value);
+    private static ComparedValue section(
+            String key, Function<AgentSettings, @Nullable Object> value) {
+        return new ComparedValue(key, key, value);
     }
 }

@@ -1,39 +1,26 @@
 package io.tamada.config;
 
-import io.tamada.core.fencing.FencingStatus.Mode;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+import io.tamada.platform.settings.SettingDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The way from a Patroni YAML file and the environment to [AgentSettings].
+/// Reads [AgentSettings] from a YAML file in the format of Patroni and from the environment.
 public final class SettingsReader {
 
-    /// The whole configuration as YAML in one variable; counts only when no file is named, and
-    /// then instead of every other variable.
+    /// This variable holds the whole configuration as YAML. It is used only if no file is given,
+    /// and it then replaces all other variables.
     private static final String WHOLE_CONFIGURATION = "PATRONI_CONFIGURATION";
-
-    private static final List<String> KNOWN_TAGS =
-            List.of(
-                    "nofailover",
-                    "noloadbalance",
-                    "clonefrom",
-                    "nosync",
-                    "nostream",
-                    "failover_priority",
-                    "sync_priority",
-                    "replicatefrom");
 
     private final Problems problems = new Problems();
 
     private SettingsReader() {}
 
-    /// Reads a file, or a directory of files, with the environment laid over it.
+    /// Reads a file, or a directory of files, and lets the environment override it.
     public static SettingsResult read(Path file, Map<String, String> environment) {
         SettingsReader reader = new SettingsReader();
         YamlValue.Mapping tree = new YamlReader(reader.problems).file(file);
@@ -58,7 +45,8 @@ public final class SettingsReader {
             YamlValue.Mapping given = OlderForms.moved(tree);
             settings =
                     settings(
-                            new Section(problems, "", NodeReader.completed(given)),
+                            Section.root(
+                                    problems, NodeReader.completed(given), NodeSchema.schema()),
                             NodeReader.runsEtcd(given));
         }
         return settings == null || problems.hasErrors()
@@ -66,42 +54,48 @@ public final class SettingsReader {
                 : new SettingsResult.Loaded(settings, problems.warnings());
     }
 
-    /// @param nodesEtcd whether etcd is the nodes' own.
+    /// @param nodesEtcd whether the node has a managed etcd.
     private AgentSettings settings(Section root, boolean nodesEtcd) {
-        String scope = keyPart(root, "scope", "the name of the cluster");
-        String name = keyPart(root, "name", "the name of this member, unique in the cluster");
+        String scope = keyPart(root, NodeSchema.SCOPE, "the name of the cluster");
+        String name =
+                keyPart(root, NodeSchema.NAME, "the name of this member, unique in the cluster");
         if (!name.matches("[ -~]{1,63}")) {
             root.warn(
-                    "name",
+                    NodeSchema.NAME,
                     "this member cannot be a synchronous standby: PostgreSQL changes names of more than"
                             + " 63 bytes or of other characters than those of ASCII");
         }
-        if (root.value("etcd3") == null && root.value(EtcdReader.OLDER_NAME) == null) {
-            for (String other : EtcdReader.OTHER_STORES) {
+        if (!root.has(EtcdSchema.SECTION) && !root.has(EtcdSchema.OLDER_SECTION)) {
+            for (String other : EtcdSchema.OTHER_STORES) {
                 root.refuse(other, "the only store is etcd with its v3 API, see etcd3");
             }
-        } else {
-            root.ignore(EtcdReader.OTHER_STORES.toArray(String[]::new));
         }
-        // The number of threads is no setting here.
-        root.ignore("thread_pool_size", "thread_stack_size");
-        root.refuse("citus", "remove it, or keep this cluster on Patroni");
+        root.refuse(NodeSchema.CITUS.name(), "remove it, or keep this cluster on Patroni");
         PostgresqlSettings postgresql = PostgresqlReader.read(root.section("postgresql"));
-        Section tamada = root.section("tamada");
-        NodeValues features = NodeValues.read(tamada);
+        String namespace = namespace(root);
+        // An invalid name has been reported, so no agent starts with this placeholder.
+        MemberName member = new MemberName(problems.hasError(NodeSchema.NAME.key()) ? "-" : name);
+        RestSettings rest = RestReader.read(root.section("restapi"));
+        Etcd3Settings etcd = EtcdReader.read(root);
+        BootstrapSettings bootstrap = BootstrapReader.read(root);
+        MemberTags tags = TagReader.read(root.section("tags"));
+        WatchdogSettings watchdog = watchdog(root.section("watchdog"));
+        Section own = root.section("tamada");
+        TamadaSettings tamada = tamada(own, nodesEtcd, postgresql.dataDirectory());
+        NodeValues features = NodeValues.read(own);
+        own.warnAboutTheRest();
         AgentSettings settings =
                 new AgentSettings(
                         scope,
-                        namespace(root),
-                        // A wrong one was reported, and no agent starts with it.
-                        new MemberName(problems.hasError("name") ? "-" : name),
-                        RestReader.read(root.section("restapi")),
-                        EtcdReader.read(root),
-                        BootstrapReader.read(root),
+                        namespace,
+                        member,
+                        rest,
+                        etcd,
+                        bootstrap,
                         postgresql,
-                        tags(root.section("tags")),
-                        watchdog(root.section("watchdog")),
-                        tamada(tamada, nodesEtcd, postgresql.dataDirectory()),
+                        tags,
+                        watchdog,
+                        tamada,
                         CtlSettings.read(root.section("ctl")),
                         LogReader.read(root.section("log")),
                         features);
@@ -123,158 +117,40 @@ public final class SettingsReader {
         return settings;
     }
 
-    /// A text that becomes one part of a key in the store.
-    private static String keyPart(Section root, String key, String expected) {
-        String text = root.requiredText(key, expected);
-        YamlValue value = root.value(key);
+    /// Reads a name that becomes one part of a key in etcd.
+    private static String keyPart(
+            Section root, SettingDefinition<String> setting, String expected) {
+        String text = root.required(setting, expected);
+        YamlValue value = root.value(setting);
         if (value != null && text.indexOf('/') >= 0) {
-            root.wrong(key, value, expected + ", without a slash");
+            root.wrong(setting.name(), value, expected + ", without a slash");
         }
         return text;
     }
 
-    /// `/service` by default; repeated slashes collapse.
+    /// Returns the namespace without repeated slashes and without slashes at its ends.
     static String namespace(Section root) {
-        String text = root.word("namespace", "service");
+        String text = root.get(NodeSchema.NAMESPACE);
         return text.replaceAll("/+", "/").replaceAll("^/|/$", "");
-    }
-
-    private MemberTags tags(Section section) {
-        SortedMap<String, Object> tags = new TreeMap<>();
-        for (String name : List.of("nofailover", "noloadbalance", "clonefrom", "nosync")) {
-            tagFlag(section, name, tags);
-        }
-        tagFlag(section, "nostream", tags);
-        for (String name : List.of("failover_priority", "sync_priority")) {
-            // Checked only: it is published as it is written, a text where it is quoted.
-            long _ = section.number(name, 1, Integer.MIN_VALUE, Integer.MAX_VALUE);
-        }
-        String source = section.word("replicatefrom");
-        if (source != null) {
-            tags.put("replicatefrom", source);
-        }
-        for (Map.Entry<String, YamlValue> entry : section.tree().entries().entrySet()) {
-            Object plain = YamlValue.plain(entry.getValue());
-            if (!(entry.getValue() instanceof YamlValue.Scalar)) {
-                section.wrong(entry.getKey(), entry.getValue(), "a single value");
-            } else if (plain != null) {
-                tags.putIfAbsent(entry.getKey(), plain);
-                warnAboutTag(section, entry.getKey());
-            }
-        }
-        conflict(
-                section,
-                tags,
-                "nofailover",
-                "failover_priority",
-                new MemberTags(tags).failoverPriority() <= 0);
-        conflict(
-                section, tags, "nosync", "sync_priority", new MemberTags(tags).syncPriority() <= 0);
-        for (String name : List.of("clonefrom", "noloadbalance", "nostream")) {
-            // Patroni publishes only what is set.
-            tags.remove(name, false);
-        }
-        return new MemberTags(tags);
-    }
-
-    /// Tags of the user's own are welcome; one that is nearly a known one restricts nothing.
-    private static void warnAboutTag(Section section, String name) {
-        for (String known : KNOWN_TAGS) {
-            if (!KNOWN_TAGS.contains(name) && NearestKey.isAlike(name, known)) {
-                section.warn(
-                        name,
-                        "a tag of your own, which restricts nothing; nearest known tag: "
-                                + section.key(known));
-                return;
-            }
-        }
-    }
-
-    /// A flag that forbids and a priority that says the same by zero: where both are given the flag
-    /// decides, and is published even if it is off.
-    private static void conflict(
-            Section section,
-            SortedMap<String, Object> tags,
-            String flag,
-            String priority,
-            boolean neverByPriority) {
-        YamlValue value = section.value(priority);
-        if (value == null) {
-            tags.remove(flag, false);
-        } else if (tags.get(flag) instanceof Boolean never && never != neverByPriority) {
-            section.warn(
-                    priority,
-                    "Conflicting configuration between %s: %s and %s: %s. Defaulting to %s: %s"
-                            .formatted(
-                                    flag,
-                                    python(never),
-                                    priority,
-                                    tags.get(priority),
-                                    flag,
-                                    python(never)));
-        }
-    }
-
-    /// As Patroni's log has it, for those who look for the line.
-    private static String python(boolean flag) {
-        return flag ? "True" : "False";
-    }
-
-    private static void tagFlag(Section section, String name, SortedMap<String, Object> tags) {
-        Boolean flag = section.flag(name);
-        if (flag != null) {
-            tags.put(name, flag);
-        }
     }
 
     private static WatchdogSettings watchdog(Section section) {
         WatchdogSettings watchdog =
                 new WatchdogSettings(
-                        watchdogMode(section),
-                        section.choice("driver", "default", "default", "testing").equals("testing")
-                                ? WatchdogSettings.Driver.TESTING
-                                : WatchdogSettings.Driver.DEFAULT,
-                        section.word("device", "/dev/watchdog"),
-                        section.integer("safety_margin", 5, -1, Integer.MAX_VALUE));
+                        section.get(NodeSchema.WATCHDOG_MODE),
+                        section.get(NodeSchema.WATCHDOG_DRIVER),
+                        section.get(NodeSchema.WATCHDOG_DEVICE),
+                        section.get(NodeSchema.WATCHDOG_SAFETY_MARGIN));
         section.warnAboutTheRest();
         return watchdog;
     }
 
-    /// Patroni takes other words for it, too.
-    private static Mode watchdogMode(Section section) {
-        return switch (section.choice(
-                "mode",
-                "automatic",
-                "off",
-                "automatic",
-                "required",
-                "auto",
-                "require",
-                "disable",
-                "disabled")) {
-            case "off", "disable", "disabled" -> Mode.OFF;
-            case "required", "require" -> Mode.REQUIRED;
-            default -> Mode.AUTOMATIC;
-        };
-    }
-
     private static TamadaSettings tamada(Section section, boolean nodesEtcd, Path data) {
-        TamadaSettings tamada =
-                new TamadaSettings(
-                        guardMode(section),
-                        NodeReader.read(section, nodesEtcd),
-                        nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
-                        Webhook.read(section.section("webhooks")),
-                        PoolerSettings.read(section.section("pooler")));
-        section.warnAboutTheRest();
-        return tamada;
-    }
-
-    private static Mode guardMode(Section section) {
-        return switch (section.choice("guard", "automatic", "off", "automatic", "required")) {
-            case "off" -> Mode.OFF;
-            case "required" -> Mode.REQUIRED;
-            default -> Mode.AUTOMATIC;
-        };
+        return new TamadaSettings(
+                section.get(TamadaSchema.GUARD),
+                NodeReader.read(section, nodesEtcd),
+                nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
+                Webhook.read(section.section("webhooks")),
+                PoolerSettings.read(section.section("pooler")));
     }
 }

@@ -78,10 +78,10 @@ public record StoreSettings(
                 return new Result.Refused(problems.errors());
             }
         }
-        Section root = new Section(problems, "", tree);
+        Section root = Section.root(problems, tree, NodeSchema.schema());
         StoreSettings settings =
                 new StoreSettings(
-                        root.word("scope"),
+                        root.find(NodeSchema.SCOPE),
                         SettingsReader.namespace(root),
                         EtcdReader.read(root),
                         credentials(root),
@@ -94,10 +94,11 @@ public record StoreSettings(
     private static RestSettings.@Nullable Credentials credentials(Section root) {
         for (String name : new String[] {"ctl", "restapi"}) {
             if (root.has(name) && root.section(name).has("authentication")) {
+                // Both sections have the same keys for credentials.
                 Section inner = root.section(name).section("authentication");
-                Secret password = inner.secret("password");
+                Secret password = inner.secret(RestSchema.PASSWORD);
                 return new RestSettings.Credentials(
-                        inner.requiredText("username", "a user name"),
+                        inner.required(RestSchema.USERNAME, "a user name"),
                         password == null ? new Secret("") : password);
             }
         }
@@ -109,20 +110,21 @@ public record StoreSettings(
     private static Tls tls(Section root) {
         Section ctl = root.section("ctl");
         Section rest = root.section("restapi");
-        Section own = ctl.has("certfile") ? ctl : rest;
-        String authorities = ctl.word("cacert");
-        String certificate = own.word("certfile");
-        String key = own.word("keyfile");
-        if (!ctl.has("certfile") && !(isReadable(certificate) && isReadable(key))) {
+        // Both sections have the same keys for a certificate.
+        Section own = ctl.has(NodeSchema.CTL_CERTFILE) ? ctl : rest;
+        String authorities = ctl.find(NodeSchema.CTL_CACERT);
+        String certificate = own.find(RestSchema.CERTFILE);
+        String key = own.find(RestSchema.KEYFILE);
+        if (!ctl.has(NodeSchema.CTL_CERTFILE) && !(isReadable(certificate) && isReadable(key))) {
             certificate = null;
             key = null;
         }
         return new Tls(
-                authorities == null ? rest.word("cafile") : authorities,
+                authorities == null ? rest.find(RestSchema.CAFILE) : authorities,
                 certificate,
                 key,
-                own.secret("keyfile_password"),
-                Boolean.TRUE.equals(ctl.flag("insecure")));
+                own.secret(RestSchema.KEYFILE_PASSWORD),
+                ctl.get(NodeSchema.CTL_INSECURE));
     }
 
     private static boolean isReadable(@Nullable String file) {

@@ -1,32 +1,33 @@
 package io.tamada.config;
 
+import io.tamada.platform.settings.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keys of a dynamic configuration that nobody knows, by the list that `bootstrap.dcs` is held to.
-/// They are written as they are, because a Patroni of another version or a script may know them,
-/// but a mistyped one is to be seen.
+/// Finds the keys of a dynamic configuration that the schema does not have. Such a key is stored
+/// anyway, because another version of Patroni or a script may use it, but a typing error should be
+/// visible.
 public final class UnknownKeys {
 
     private UnknownKeys() {}
 
-    /// A sentence for each.
+    /// Returns a message for each unknown key.
     ///
-    /// @param json the dynamic configuration; a text that is no object has none.
+    /// @param json the dynamic configuration; if it is not an object, no key is unknown.
     public static List<String> in(String json) {
         YamlValue value = new YamlReader(new Problems()).value(json, "config", null);
         if (!(value instanceof YamlValue.Mapping mapping)) {
             return List.of();
         }
         Problems problems = new Problems();
-        DynamicCheck.check(new Section(problems, "", mapping));
+        DynamicCheck.check(Section.root(problems, mapping, ClusterSettings.schema()));
         return problems.unknown();
     }
 
-    /// A sentence for each that a change brings.
+    /// Returns a message for each unknown key that a change adds.
     ///
-    /// @param before null when there is none.
+    /// @param before null if there is no earlier configuration.
     public static List<String> added(@Nullable String before, String after) {
         List<String> added = new ArrayList<>(in(after));
         if (before != null && !added.isEmpty()) {

@@ -8,7 +8,6 @@ import java.net.URL;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,31 +32,28 @@ public record Webhook(
         for (String name : all.names()) {
             Section one = all.section(name);
             List<String> known = Stream.of(EventKind.values()).map(EventKind::word).toList();
-            List<String> kinds = one.texts("kinds");
+            List<String> kinds = one.texts(TamadaSchema.WEBHOOK_KINDS);
             if (!known.containsAll(kinds)) {
-                one.wrongBelow("kinds", "some of " + known);
+                one.wrongBelow(TamadaSchema.WEBHOOK_KINDS.name(), "some of " + known);
             }
-            String format = one.choice("format", "cloudevents", "cloudevents", "slack");
-            hooks.add(
-                    new Webhook(
-                            name,
-                            url(one),
-                            Format.valueOf(format.toUpperCase(Locale.ROOT)),
-                            key(one),
-                            kinds));
+            Format format = one.get(TamadaSchema.WEBHOOK_FORMAT);
+            hooks.add(new Webhook(name, url(one), format, key(one), kinds));
             one.warnAboutTheRest();
         }
         return List.copyOf(hooks);
     }
 
     private static Secret url(Section section) {
-        Secret url = section.secret("url");
+        Secret url = section.secret(TamadaSchema.WEBHOOK_URL);
         if (url == null) {
-            section.missing("url", "where events are sent");
+            section.missing(TamadaSchema.WEBHOOK_URL, "where events are sent");
             return new Secret("");
         }
         if (!isUrl(url.reveal())) {
-            refuse(section, "url", "a URL such as https://HOST/PATH, without user and password");
+            refuse(
+                    section,
+                    TamadaSchema.WEBHOOK_URL.name(),
+                    "a URL such as https://HOST/PATH, without user and password");
         }
         return url;
     }
@@ -74,7 +70,7 @@ public record Webhook(
     }
 
     private static @Nullable Secret key(Section section) {
-        Secret secret = section.secret("secret");
+        Secret secret = section.secret(TamadaSchema.WEBHOOK_SECRET);
         if (secret == null) {
             return null;
         }
@@ -86,7 +82,10 @@ public record Webhook(
         } catch (IllegalArgumentException noBase64) {
             // It is refused like one that is too short.
         }
-        refuse(section, "secret", "24 bytes or more in Base64: whsec_$(openssl rand -base64 24)");
+        refuse(
+                section,
+                TamadaSchema.WEBHOOK_SECRET.name(),
+                "24 bytes or more in Base64: whsec_$(openssl rand -base64 24)");
         return null;
     }
 

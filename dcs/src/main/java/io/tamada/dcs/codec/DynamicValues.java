@@ -90,6 +90,8 @@ final class DynamicValues implements SettingValues {
             case SettingType.DurationType duration -> duration.parse(node.asText());
             case SettingType.SizeType size -> size.parse(node.asText());
             case SettingType.ChoiceType<?> choice -> choice.parse(node.asText());
+            case SettingType.CustomType<?> custom ->
+                    throw new IllegalArgumentException(custom + " has a parser of its own");
         };
     }
 
@@ -114,6 +116,7 @@ final class DynamicValues implements SettingValues {
                     allowsZero ? "a number of seconds" : "a number of seconds above zero";
             case SettingType.SizeType _ -> "a number of bytes";
             case SettingType.ChoiceType<?> choice -> "one of " + choice.words().keySet();
+            case SettingType.CustomType<?> custom -> custom.label();
         };
     }
 

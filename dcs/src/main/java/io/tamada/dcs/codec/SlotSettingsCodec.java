@@ -9,6 +9,9 @@ import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.cluster.SlotSettings.Matcher;
 import io.tamada.core.cluster.SlotSettings.Permanent;
 import io.tamada.core.cluster.SlotSettings.WalBudget;
+import io.tamada.platform.settings.ClusterSettings;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,61 +20,59 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// `slots`, `ignore_slots` and our own budget for the WAL that slots hold back. A slot that makes
-/// no sense is left out, with a warning.
+/// Decodes `slots`, `ignore_slots` and the limits on the WAL that idle slots retain. An invalid
+/// slot is reported and skipped.
 final class SlotSettingsCodec {
 
     private static final String NAME = "[a-z0-9_]{1,63}";
-    private static final List<String> OLDER_NAMES =
-            List.of("permanent_replication_slots", "permanent_slots");
 
     private static final String EXPECTED_BUDGET =
             "a number of bytes, such as 10GB, or a percentage of the free room, such as 50%";
 
-    private final Warnings warnings;
+    private final DynamicValues values;
 
-    private SlotSettingsCodec(Warnings warnings) {
-        this.warnings = warnings;
+    private SlotSettingsCodec(DynamicValues values) {
+        this.values = values;
     }
 
-    /// @param config the whole document.
-    /// @param ours its `tamada` object.
-    static SlotSettings decode(
-            ObjectNode config, Settings settings, Settings ours, Warnings warnings) {
-        SlotSettingsCodec codec = new SlotSettingsCodec(warnings);
-        SlotSettings absent = SlotSettings.DEFAULTS;
-        Duration time = ours.seconds("slot_wal_time", absent.budget().time());
+    static SlotSettings decode(DynamicValues values) {
+        SlotSettingsCodec codec = new SlotSettingsCodec(values);
+        Duration time = values.get(ClusterSettings.SLOT_WAL_TIME);
         return new SlotSettings(
-                settings.seconds("member_slots_ttl", absent.memberTtl()),
-                codec.permanent(config),
-                codec.ignored(config.get("ignore_slots")),
-                codec.budget(config.get("tamada"), ours, time));
+                values.get(ClusterSettings.MEMBER_SLOTS_TTL),
+                codec.permanent(),
+                codec.ignored(),
+                codec.budget(time));
     }
 
-    private SortedMap<String, Permanent> permanent(ObjectNode config) {
-        // As in Patroni, the first one that says anything.
-        for (String older : OLDER_NAMES) {
-            JsonNode node = config.get(older);
+    /// As in Patroni, the first key that is not empty is used.
+    private SortedMap<String, Permanent> permanent() {
+        for (SettingDefinition<?> key : ClusterSettings.SLOT_KEYS) {
+            JsonNode node = values.node(key);
             if (node != null && !isFalse(node)) {
                 return permanent(node);
             }
         }
-        return permanent(config.get("slots"));
+        return permanent(values.node(ClusterSettings.SLOTS));
     }
 
     private SortedMap<String, Permanent> permanent(@Nullable JsonNode node) {
         SortedMap<String, Permanent> permanent = new TreeMap<>();
-        if (node == null || node.isNull()) {
+        if (node == null) {
             return permanent;
         }
         if (!(node instanceof ObjectNode slots)) {
-            say("slots", node, "an object with a slot's name for each key", "{}");
+            values.report(
+                    ClusterSettings.SLOTS.key(),
+                    node,
+                    "an object with a slot's name for each key",
+                    "{}");
             return permanent;
         }
         for (Map.Entry<String, JsonNode> slot : slots.properties()) {
-            String key = "slots." + slot.getKey();
+            String key = ClusterSettings.SLOTS.key() + "." + slot.getKey();
             if (!slot.getKey().matches(NAME)) {
-                say(
+                values.report(
                         key,
                         slot.getValue(),
                         "a name of up to 63 lower case letters, digits and underscores",
@@ -91,31 +92,35 @@ final class SlotSettingsCodec {
             return new Permanent(null, ClusterKind.ANY);
         }
         if (!(node instanceof ObjectNode slot)) {
-            say(key, node, "an object with 'type'", "no such slot");
+            values.report(key, node, "an object with 'type'", "no such slot");
             return null;
         }
-        String database = Json.scalar(slot, "database");
-        String plugin = Json.scalar(slot, "plugin");
+        String database = Json.scalar(slot, ClusterSettings.SLOT_DATABASE.name());
+        String plugin = Json.scalar(slot, ClusterSettings.SLOT_PLUGIN.name());
         boolean complete = database != null && plugin != null;
-        String type = Json.scalar(slot, "type");
+        String type = Json.scalar(slot, ClusterSettings.SLOT_TYPE.name());
         ClusterKind kind = kind(key, slot);
         return switch (type == null ? (complete ? "logical" : "physical") : type) {
             case "physical" -> new Permanent(null, kind);
             case "logical" -> {
                 if (database == null || plugin == null) {
-                    say(key, node, "'database' and 'plugin' for a logical slot", "no such slot");
+                    values.report(
+                            key,
+                            node,
+                            "'database' and 'plugin' for a logical slot",
+                            "no such slot");
                     yield null;
                 }
                 yield new Permanent(new Logical(database, plugin), kind);
             }
             default -> {
-                say(key + ".type", node, "physical or logical", "no such slot");
+                values.report(key + ".type", node, "physical or logical", "no such slot");
                 yield null;
             }
         };
     }
 
-    /// Values that stand for nothing in a Patroni's configuration: a slot of which no more is said.
+    /// Whether Patroni treats the value as empty. A slot with such a value is a physical slot.
     private static boolean isFalse(JsonNode node) {
         return switch (node.getNodeType()) {
             case NULL, MISSING -> true;
@@ -128,7 +133,7 @@ final class SlotSettingsCodec {
     }
 
     private ClusterKind kind(String key, ObjectNode slot) {
-        JsonNode node = slot.get("cluster_type");
+        JsonNode node = slot.get(ClusterSettings.SLOT_CLUSTER_TYPE.name());
         if (node == null || node.isNull()) {
             return ClusterKind.ANY;
         }
@@ -136,34 +141,38 @@ final class SlotSettingsCodec {
             case "primary" -> ClusterKind.PRIMARY;
             case "standby" -> ClusterKind.STANDBY;
             default -> {
-                say(key + ".cluster_type", node, "primary or standby", "every cluster");
+                values.report(key + ".cluster_type", node, "primary or standby", "every cluster");
                 yield ClusterKind.ANY;
             }
         };
     }
 
-    private List<Matcher> ignored(@Nullable JsonNode node) {
+    private List<Matcher> ignored() {
+        JsonNode node = values.node(ClusterSettings.IGNORE_SLOTS);
         List<Matcher> matchers = new ArrayList<>();
-        if (node == null || node.isNull()) {
+        if (node == null) {
             return matchers;
         }
         if (!(node instanceof ArrayNode all)) {
-            say("ignore_slots", node, "a list of objects", "[]");
+            values.report(ClusterSettings.IGNORE_SLOTS.key(), node, "a list of objects", "[]");
             return matchers;
         }
         for (JsonNode item : all) {
-            String type = item instanceof ObjectNode fields ? Json.scalar(fields, "type") : null;
+            String type =
+                    item instanceof ObjectNode fields
+                            ? Json.scalar(fields, ClusterSettings.IGNORED_TYPE.name())
+                            : null;
             boolean typeKnown = type == null || type.equals("physical") || type.equals("logical");
             if (item instanceof ObjectNode fields && typeKnown && !fields.isEmpty()) {
                 matchers.add(
                         new Matcher(
-                                Json.scalar(fields, "name"),
+                                Json.scalar(fields, ClusterSettings.IGNORED_NAME.name()),
                                 type == null ? null : type.equals("physical"),
-                                Json.scalar(fields, "database"),
-                                Json.scalar(fields, "plugin")));
+                                Json.scalar(fields, ClusterSettings.IGNORED_DATABASE.name()),
+                                Json.scalar(fields, ClusterSettings.IGNORED_PLUGIN.name())));
             } else {
-                say(
-                        "ignore_slots",
+                values.report(
+                        ClusterSettings.IGNORE_SLOTS.key(),
                         item,
                         "an object with name, type (physical or logical), database or plugin",
                         "nothing");
@@ -172,20 +181,20 @@ final class SlotSettingsCodec {
         return matchers;
     }
 
-    private WalBudget budget(@Nullable JsonNode own, Settings ours, Duration time) {
-        JsonNode node = own instanceof ObjectNode fields ? fields.get("slot_wal_budget") : null;
-        if (node == null || node.isNull()) {
+    private WalBudget budget(Duration time) {
+        JsonNode node = values.node(ClusterSettings.SLOT_WAL_BUDGET);
+        if (node == null) {
             return new WalBudget(null, null, time);
         }
         String text = node.asText("").strip();
         if (text.matches("[1-9][0-9]?%")) {
             return new WalBudget(null, Integer.valueOf(text.substring(0, text.length() - 1)), time);
         }
-        long bytes = ours.bytes("slot_wal_budget", -1, EXPECTED_BUDGET, "no budget");
-        return new WalBudget(bytes <= 0 ? null : bytes, null, time);
-    }
-
-    private void say(String key, JsonNode found, String expected, String instead) {
-        Settings.say(warnings, "config", key, found, expected, instead);
+        Long bytes = SettingType.SIZE.parse(node.asText());
+        if (bytes == null) {
+            values.report(
+                    ClusterSettings.SLOT_WAL_BUDGET.key(), node, EXPECTED_BUDGET, "no budget");
+        }
+        return new WalBudget(bytes == null || bytes == 0 ? null : bytes, null, time);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.dcs.codec;
 
+import io.tamada.platform.settings.ClusterSettings;
 import java.net.IDN;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// its certificate.
 public final class TlsNames {
 
-    public static final String KEY = "tls_names";
+    public static final String KEY = ClusterSettings.TLS_NAMES.name();
 
     /// TLS clients limit the size of a certificate.
     public static final int MAXIMUM_COUNT = 50;

@@ -1,6 +1,7 @@
 package io.tamada.platform.settings;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the optional properties of a [SettingDefinition]. The description comes last, so that
@@ -10,16 +11,23 @@ public final class SettingBuilder<T> {
     private final SettingScope scope;
     private final String key;
     private final SettingType<T> type;
+    private final Consumer<SettingDefinition<T>> onCompletion;
     private @Nullable T defaultValue;
+    private @Nullable String defaultText;
     private SettingEffect effect = SettingEffect.RELOAD;
     private List<String> variables = List.of();
     private boolean isProtected;
     private boolean isSecret;
 
-    SettingBuilder(SettingScope scope, String key, SettingType<T> type) {
+    SettingBuilder(
+            SettingScope scope,
+            String key,
+            SettingType<T> type,
+            Consumer<SettingDefinition<T>> onCompletion) {
         this.scope = scope;
         this.key = key;
         this.type = type;
+        this.onCompletion = onCompletion;
     }
 
     public SettingBuilder<T> withDefault(T value) {
@@ -27,13 +35,29 @@ public final class SettingBuilder<T> {
         return this;
     }
 
-    /// A reload of the file does not change the value; the agent must be restarted.
-    public SettingBuilder<T> needsRestart() {
-        effect = SettingEffect.RESTART;
+    /// Describes, for the reference page, a default that the code derives from something else.
+    public SettingBuilder<T> withDerivedDefault(String markdown) {
+        defaultText = markdown;
         return this;
     }
 
-    /// Names the environment variable that overrides this node setting, and then its older names.
+    /// Shows the setting as required on the reference page. Its reader must check that it is set.
+    public SettingBuilder<T> required() {
+        return withDerivedDefault("required");
+    }
+
+    public SettingBuilder<T> takesEffect(SettingEffect when) {
+        effect = when;
+        return this;
+    }
+
+    /// A reload of the file does not change the value; the agent must be restarted.
+    public SettingBuilder<T> needsRestart() {
+        return takesEffect(SettingEffect.RESTART);
+    }
+
+    /// Names the environment variable that overrides this node setting, and then its older names,
+    /// whose values are always read as plain text.
     public SettingBuilder<T> variable(String... names) {
         variables = List.of(names);
         return this;
@@ -57,15 +81,19 @@ public final class SettingBuilder<T> {
     ///
     /// @param description whole sentences in Markdown that stand alone.
     public SettingDefinition<T> describedAs(String description) {
-        return new SettingDefinition<>(
-                scope,
-                key,
-                type,
-                defaultValue,
-                effect,
-                variables,
-                isProtected,
-                isSecret,
-                description);
+        SettingDefinition<T> setting =
+                new SettingDefinition<>(
+                        scope,
+                        key,
+                        type,
+                        defaultValue,
+                        defaultText,
+                        effect,
+                        variables,
+                        isProtected,
+                        isSecret,
+                        description.strip().replace('\n', ' '));
+        onCompletion.accept(setting);
+        return setting;
     }
 }

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// `ClusterConfigCodec.values(config)` returns those of cluster settings.
 ///
 /// @param <T> the Java type of the value.
-/// @param key the path from the top of the document, with dots.
+/// @param key the path from the top of the document, with dots. In the key of a built-in
+///     setting, `*` stands for a name that the user chooses.
 /// @param defaultValue the value if the setting is absent or invalid; null if there is none.
+/// @param defaultText what the reference page shows if the default is not a fixed value.
 /// @param variables the environment variables that override the file.
 /// @param isProtected whether a change over REST requires a password or a client certificate.
 /// @param isSecret whether messages and reports must omit the value.
@@ -27,6 +29,7 @@ public record SettingDefinition<T>(
         String key,
         SettingType<T> type,
         @Nullable T defaultValue,
+        @Nullable String defaultText,
         SettingEffect effect,
         List<String> variables,
         boolean isProtected,
@@ -52,12 +55,12 @@ public record SettingDefinition<T>(
 
     /// Begins the declaration of a setting in a node's configuration file.
     public static <T> SettingBuilder<T> node(String key, SettingType<T> type) {
-        return new SettingBuilder<>(SettingScope.NODE, key, type);
+        return new SettingBuilder<>(SettingScope.NODE, key, type, _ -> {});
     }
 
     /// Begins the declaration of a setting in the dynamic configuration.
     public static <T> SettingBuilder<T> cluster(String key, SettingType<T> type) {
-        return new SettingBuilder<>(SettingScope.CLUSTER, key, type);
+        return new SettingBuilder<>(SettingScope.CLUSTER, key, type, _ -> {});
     }
 
     /// Returns the last part of the key.
@@ -72,10 +75,48 @@ public record SettingDefinition<T>(
 
     /// Returns the value that was read, or the default if that is null.
     public T orDefault(@Nullable T value) {
-        T effective = value == null ? defaultValue : value;
-        if (effective == null) {
+        return value == null ? requireDefault() : value;
+    }
+
+    /// Returns the default of a setting that has one.
+    public T requireDefault() {
+        if (defaultValue == null) {
             throw new IllegalStateException(key + " has no default; read it with find()");
         }
-        return effective;
+        return defaultValue;
+    }
+
+    /// Returns the definition of an older name that Patroni still accepts for this setting.
+    public SettingDefinition<T> underOlderName(String olderName) {
+        return new SettingDefinition<>(
+                scope,
+                SettingsSchema.key(section(), olderName),
+                type,
+                defaultValue,
+                defaultText,
+                effect,
+                List.of(),
+                isProtected,
+                isSecret,
+                "This is an older name of `"
+                        + key
+                        + "`. It is used only if that setting is absent.");
+    }
+
+    /// Returns the definition with which a node's file overrides this cluster setting.
+    public SettingDefinition<T> inNodeFile() {
+        // A mapping whose name the user chooses is overridden as a whole, not key by key.
+        boolean isInherited = !key.contains(SettingsSchema.ANY_NAME);
+        return new SettingDefinition<>(
+                SettingScope.NODE,
+                key,
+                type,
+                isInherited ? null : defaultValue,
+                isInherited ? "from the dynamic configuration" : defaultText,
+                effect,
+                variables,
+                false,
+                isSecret,
+                description);
     }
 }

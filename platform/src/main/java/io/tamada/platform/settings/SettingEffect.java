@@ -6,6 +6,10 @@ public enum SettingEffect {
     RELOAD,
     /// When the agent is restarted.
     RESTART,
+    /// When a new cluster is bootstrapped.
+    BOOTSTRAP,
+    /// When a command of `tamada` next runs. The agent does not use the setting.
+    COMMAND,
     /// Never. The key is recognized only because Patroni has it.
     NONE
 }

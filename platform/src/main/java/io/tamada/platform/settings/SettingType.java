@@ -33,10 +33,16 @@ public sealed interface SettingType<T> {
     SettingType<Duration> POSITIVE_DURATION = new DurationType(false);
 
     /// A number of bytes, with or without one of the units `B`, `kB`, `MB`, `GB` and `TB`.
-    SettingType<Long> SIZE = new SizeType(false);
+    SizeType SIZE = new SizeType(false);
 
     /// As [#SIZE], except that a negative value is read as -1, which means that there is no limit.
     SettingType<Long> SIZE_OR_UNLIMITED = new SizeType(true);
+
+    /// A mapping that has a parser of its own. See [CustomType].
+    SettingType<Void> MAPPING = custom("mapping", ValueShape.MAPPING);
+
+    /// A host and a port, which have a parser of their own. See [CustomType].
+    SettingType<Void> ADDRESS = custom("host:port", ValueShape.TEXT);
 
     static SettingType<Integer> integer(int minimum, int maximum) {
         return new IntegerType(minimum, maximum);
@@ -54,6 +60,31 @@ public sealed interface SettingType<T> {
         }
         return new ChoiceType<>(words);
     }
+
+    /// Begins a choice whose further words are added with [ChoiceType#or].
+    static <T> ChoiceType<T> choice(String word, T value) {
+        return new ChoiceType<>(new LinkedHashMap<>(Map.of(word, value)));
+    }
+
+    /// One of the given words, in either case.
+    static ChoiceType<String> words(String... choices) {
+        SequencedMap<String, String> words = new LinkedHashMap<>();
+        for (String word : choices) {
+            words.put(word, word);
+        }
+        return new ChoiceType<>(words);
+    }
+
+    /// Returns a [CustomType] for a setting that has no default value.
+    static SettingType<Void> custom(String label, ValueShape shape) {
+        return new CustomType<>(label, shape);
+    }
+
+    /// The type of a built-in setting that has a parser of its own in `config` or `dcs`.
+    /// [SettingValues] cannot read such a setting, so a feature cannot use this type.
+    ///
+    /// @param label the name of the type on the reference page.
+    record CustomType<T>(String label, ValueShape shape) implements SettingType<T> {}
 
     record BooleanType() implements SettingType<Boolean> {}
 

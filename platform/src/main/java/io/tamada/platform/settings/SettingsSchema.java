@@ -16,20 +16,35 @@ public final class SettingsSchema {
     /// The beginning of every key that Patroni does not have.
     public static final String OWN_PREFIX = "tamada.";
 
+    /// The part of a key that stands for a name that the user chooses.
+    public static final String ANY_NAME = "*";
+
     private final Map<String, SettingDefinition<?>> settings = new LinkedHashMap<>();
     private final Map<String, Set<String>> sections = new LinkedHashMap<>();
 
-    public SettingsSchema(List<SettingDefinition<?>> definitions) {
+    private SettingsSchema(List<SettingDefinition<?>> definitions) {
         for (SettingDefinition<?> setting : definitions) {
             if (settings.putIfAbsent(setting.key(), setting) != null) {
                 throw new IllegalArgumentException(setting.key() + " is declared twice");
             }
             String section = "";
             for (String name : setting.key().split("\\.", -1)) {
-                sections.computeIfAbsent(section, _ -> new LinkedHashSet<>()).add(name);
+                if (!name.equals(ANY_NAME)) {
+                    sections.computeIfAbsent(section, _ -> new LinkedHashSet<>()).add(name);
+                }
                 section = key(section, name);
             }
         }
+    }
+
+    /// Returns the built-in settings of a scope together with those of the installed features.
+    public static SettingsSchema withFeatures(SettingScope scope, SettingCatalog... builtIn) {
+        List<SettingDefinition<?>> all = new ArrayList<>();
+        for (SettingCatalog catalog : builtIn) {
+            all.addAll(catalog.settings());
+        }
+        all.addAll(ofFeatures(scope).settings());
+        return new SettingsSchema(all);
     }
 
     /// Returns the settings that the installed features declare.
@@ -51,7 +66,14 @@ public final class SettingsSchema {
         return settings.get(key);
     }
 
-    /// Returns the names of the settings and subsections of a section.
+    /// Returns the setting with this key, if there is one, and all settings below the key.
+    public List<SettingDefinition<?>> settingsAt(String key) {
+        return settings.values().stream()
+                .filter(setting -> (setting.key() + ".").startsWith(key + "."))
+                .toList();
+    }
+
+    /// Returns the names of the settings and subsections of a section, without [#ANY_NAME].
     public Set<String> namesIn(String section) {
         return Collections.unmodifiableSet(sections.getOrDefault(section, Set.of()));
     }

@@ -1,0 +1,127 @@
+package io.tamada.config;
+
+import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.platform.settings.SettingCatalog;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingType;
+import java.util.List;
+
+/// Declares the built-in settings of the section `tamada`, which Patroni does not have.
+final class TamadaSchema {
+
+    static final SettingCatalog CATALOG = new SettingCatalog(SettingScope.NODE);
+
+    static final SettingDefinition<Mode> GUARD =
+            CATALOG.declare("tamada.guard", SettingType.choice(Mode.class))
+                    .withDefault(Mode.AUTOMATIC)
+                    .needsRestart()
+                    .variable("TAMADA_GUARD")
+                    .describedAs(
+                            """
+                            Controls [the guard](fencing.md#the-guard), a separate process that
+                            stops the primary if the agent fails. With `automatic`, the member
+                            continues if the guard cannot run. With `required`, it cannot be the
+                            leader without the guard.
+                            """);
+
+    static final SettingDefinition<String> NODE_SECRET =
+            CATALOG.declare("tamada.node.secret", SettingType.TEXT)
+                    .secret()
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Specifies the cluster secret, which proves that a node belongs to the
+                            cluster. It must have at least 16 characters and be the same on every
+                            node. It is required if the mapping
+                            [`tamada.node`](configuration.md#a-whole-node) is present.
+                            """);
+
+    static final SettingDefinition<List<String>> NODE_HOSTS =
+            CATALOG.declare("tamada.node.hosts", SettingType.TEXT_LIST)
+                    .withDefault(List.of())
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Lists the hosts of other nodes, without ports. One voting member of etcd
+                            is sufficient, and it is needed only until this node has joined.
+                            """);
+
+    static final SettingDefinition<Boolean> NODE_VOTE =
+            CATALOG.declare("tamada.node.vote", SettingType.BOOLEAN)
+                    .withDefault(true)
+                    .needsRestart()
+                    .describedAs("Specifies whether this node may run a member of etcd.");
+
+    static final SettingDefinition<Integer> ETCD_CLIENT_PORT =
+            CATALOG.declare("tamada.node.etcd_client_port", SettingType.integer(1, 65_535))
+                    .withDefault(2379)
+                    .needsRestart()
+                    .describedAs("Specifies the client port of the managed etcd.");
+
+    static final SettingDefinition<Integer> ETCD_PEER_PORT =
+            CATALOG.declare("tamada.node.etcd_peer_port", SettingType.integer(1, 65_535))
+                    .withDefault(2380)
+                    .needsRestart()
+                    .describedAs("Specifies the peer port of the managed etcd.");
+
+    static final SettingDefinition<List<String>> WEBHOOK_KINDS =
+            CATALOG.declare("tamada.webhooks.*.kinds", SettingType.TEXT_LIST)
+                    .withDefault(List.of())
+                    .describedAs(
+                            """
+                            Lists the kinds of events that are sent to this
+                            [webhook](events.md#webhooks). If the list is empty, all events are
+                            sent.
+                            """);
+
+    static final SettingDefinition<Webhook.Format> WEBHOOK_FORMAT =
+            CATALOG.declare("tamada.webhooks.*.format", SettingType.choice(Webhook.Format.class))
+                    .withDefault(Webhook.Format.CLOUDEVENTS)
+                    .variable("TAMADA_WEBHOOK_FORMAT")
+                    .describedAs("Specifies the format of the request body.");
+
+    static final SettingDefinition<String> WEBHOOK_URL =
+            CATALOG.declare("tamada.webhooks.*.url", SettingType.TEXT)
+                    .required()
+                    .secret()
+                    .variable("TAMADA_WEBHOOK_URL")
+                    .describedAs(
+                            """
+                            Specifies the HTTP or HTTPS URL to which events are sent. It must not
+                            contain a user name or a password. The variables define a webhook named
+                            `default`.
+                            """);
+
+    static final SettingDefinition<String> WEBHOOK_SECRET =
+            CATALOG.declare("tamada.webhooks.*.secret", SettingType.TEXT)
+                    .secret()
+                    .variable("TAMADA_WEBHOOK_SECRET")
+                    .describedAs(
+                            """
+                            Specifies the key with which requests are signed according to Standard
+                            Webhooks. It consists of at least 24 bytes in Base64, with the optional
+                            prefix `whsec_`.
+                            """);
+
+    static final SettingDefinition<Integer> POOLER_PORT =
+            CATALOG.declare("tamada.pooler.port", SettingType.integer(1, 65_534))
+                    .withDefault(PoolerSettings.USUAL_PORT)
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Specifies the port of this node's read-write [pooler](pooling.md). The
+                            read-only pooler listens on the next port.
+                            """);
+
+    static final SettingDefinition<String> POOLER_PROGRAM =
+            CATALOG.declare("tamada.pooler.program", SettingType.NAME)
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Specifies the PgBouncer executable. By default, the agent searches
+                            `PATH` and then `/usr/sbin`.
+                            """);
+
+    private TamadaSchema() {}
+}
