@@ -2,54 +2,34 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
-import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingsSchema;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// JSON merge patch (RFC 7396) of the dynamic configuration: null takes a setting away.
 public final class ConfigPatch {
 
-    /// What a node runs as a command or loads as code, where it writes files of any name, and who
-    /// is let in: whoever is a superuser runs what he likes.
-    private static final List<String> COMMANDS =
-            List.of(
-                    "pg_hba",
-                    "pg_ident",
-                    "hba_file",
-                    "ident_file",
-                    "custom_conf",
-                    "log_directory",
-                    "log_filename",
-                    "oauth_validator_libraries",
-                    "extension_control_path",
-                    "archive_command",
-                    "archive_cleanup_command",
-                    "archive_library",
-                    "restore_command",
-                    "recovery_end_command",
-                    "ssl_passphrase_command",
-                    "shared_preload_libraries",
-                    "session_preload_libraries",
-                    "local_preload_libraries",
-                    "jit_provider",
-                    "dynamic_library_path",
-                    "callbacks",
-                    "pre_promote",
-                    "before_stop",
-                    "create_replica_methods",
-                    "create_replica_method",
-                    "basebackup",
-                    "command");
+    /// The protected settings that Patroni also has. They are recognized by their names at any
+    /// depth, because a parameter such as `restore_command` can be set in several sections.
+    private static final Set<String> PROTECTED_NAMES =
+            ClusterSettings.schema().settings().stream()
+                    .filter(SettingDefinition::isProtected)
+                    .filter(setting -> !setting.key().startsWith(SettingsSchema.OWN_PREFIX))
+                    .map(SettingDefinition::name)
+                    .collect(Collectors.toUnmodifiableSet());
 
     private static final int LONGEST_LIST = 2000;
     private static final String STANDBY_CLUSTER = "standby_cluster";
@@ -99,20 +79,20 @@ public final class ConfigPatch {
                         && now.asText().equals(wanted.asText()));
     }
 
-    /// The names, with their path, of settings that make a node run a command, or let somebody in
-    /// who can, and that are others after a change.
+    /// Returns the keys of the protected settings that differ between two configurations.
     ///
-    /// @param before null when there is no configuration, or it is not known.
+    /// @param before null if there is no configuration, or if it is not known.
     static SortedSet<String> changedCommands(@Nullable ObjectNode before, ObjectNode after) {
-        SortedMap<String, JsonNode> was = new TreeMap<>();
-        SortedMap<String, JsonNode> is = new TreeMap<>();
+        Map<List<String>, JsonNode> was = new HashMap<>();
+        Map<List<String>, JsonNode> is = new HashMap<>();
         if (before != null) {
-            collect("", before, was);
+            collect(List.of(), before, was);
         }
-        collect("", after, is);
-        SortedSet<String> changed = new TreeSet<>(was.keySet());
-        changed.addAll(is.keySet());
-        changed.removeIf(path -> Objects.equals(was.get(path), is.get(path)));
+        collect(List.of(), after, is);
+        SortedSet<String> changed = new TreeSet<>();
+        Stream.concat(was.keySet().stream(), is.keySet().stream())
+                .filter(path -> !Objects.equals(was.get(path), is.get(path)))
+                .forEach(path -> changed.add(String.join(".", path)));
         if (!(after.path(STANDBY_CLUSTER) instanceof ObjectNode)) {
             // A cluster that is promoted runs none of the commands by which it followed.
             changed.removeIf(path -> path.startsWith(STANDBY_CLUSTER + "."));
@@ -140,27 +120,30 @@ public final class ConfigPatch {
         }
     }
 
-    private static boolean isProtected(String key) {
-        SettingDefinition<?> setting = SettingsSchema.ofFeatures(SettingScope.CLUSTER).setting(key);
+    private static boolean isProtected(List<String> path) {
+        SettingDefinition<?> setting = ClusterSettings.schema().setting(String.join(".", path));
         return setting != null && setting.isProtected();
     }
 
-    /// PostgreSQL does not tell upper case from lower. A mapping in `postgresql` is a way to make a
-    /// replica, or another set of commands, whatever its name is.
-    private static void collect(String path, JsonNode node, SortedMap<String, JsonNode> found) {
-        if (node instanceof ObjectNode object) {
-            for (Map.Entry<String, JsonNode> entry : object.properties()) {
-                String name = entry.getKey().toLowerCase(Locale.ROOT);
-                String place = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
-                boolean isMethod =
-                        path.equals(POSTGRESQL)
-                                && entry.getValue() instanceof ObjectNode
-                                && !name.equals(PARAMETERS);
-                if (isMethod || COMMANDS.contains(name) || isProtected(place)) {
-                    found.put(place, entry.getValue());
-                } else {
-                    collect(place, entry.getValue(), found);
-                }
+    /// Collects the values of the protected settings. A path is kept as a list, so that a key with
+    /// dots in its name cannot hide a change of the nested setting that is spelled the same.
+    ///
+    /// Names are compared in lowercase, because PostgreSQL ignores case. Every mapping under
+    /// `postgresql` other than `parameters` may hold commands, whatever its name is.
+    private static void collect(
+            List<String> path, JsonNode node, Map<List<String>, JsonNode> found) {
+        for (Map.Entry<String, JsonNode> entry : node.properties()) {
+            String name = entry.getKey().toLowerCase(Locale.ROOT);
+            List<String> place = new ArrayList<>(path);
+            place.add(entry.getKey());
+            boolean isMethod =
+                    path.equals(List.of(POSTGRESQL))
+                            && entry.getValue().isObject()
+                            && !name.equals(PARAMETERS);
+            if (isMethod || PROTECTED_NAMES.contains(name) || isProtected(place)) {
+                found.put(place, entry.getValue());
+            } else {
+                collect(place, entry.getValue(), found);
             }
         }
     }

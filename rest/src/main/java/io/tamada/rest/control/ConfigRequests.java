@@ -10,6 +10,7 @@ import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.ControlStore.Sight;
 import io.tamada.core.port.ControlStore.StoredConfig;
+import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.rest.api.Caller;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -141,7 +142,7 @@ final class ConfigRequests {
                 && config.equals(Body.parse(view.config().json()));
     }
 
-    /// Settings that make every node run a command need a password or a certificate.
+    /// A change of a protected setting needs a password or a client certificate.
     private @Nullable Reply whyRefused(@Nullable String before, ObjectNode after, Caller caller) {
         SortedSet<String> commands =
                 ConfigPatch.changedCommands(before == null ? null : Body.parse(before), after);
@@ -153,14 +154,18 @@ final class ConfigRequests {
                 check.newUnknownKeys(before, Body.write(after)).stream()
                         .filter(sentence -> commands.contains(sentence.split(":", 2)[0]))
                         .toList();
-        return mistyped.size() == commands.size()
-                ? Reply.sentence(422, String.join("; ", mistyped))
-                : Reply.sentence(
-                        403,
-                        String.join(", ", commands)
-                                + " would run a command on every node, or let somebody in who"
-                                + " can; it can be set only with credentials (restapi.authentication), or by `tamada"
-                                + " edit-config`");
+        if (mistyped.size() == commands.size()) {
+            return Reply.sentence(422, String.join("; ", mistyped));
+        }
+        String reason =
+                commands.stream().allMatch(key -> key.startsWith(SettingsSchema.OWN_PREFIX))
+                        ? " is protected, because it runs code or determines where data goes"
+                        : " would run a command on every node, or let somebody in who can";
+        return Reply.sentence(
+                403,
+                String.join(", ", commands)
+                        + reason
+                        + "; it can be set only with credentials (restapi.authentication), or by `tamada edit-config`");
     }
 
     private static int bytes(String json) {
