@@ -2,6 +2,7 @@ package io.tamada.rest.api;
 
 import io.tamada.core.cluster.ConfigChange.Author;
 import java.net.InetAddress;
+import java.security.Principal;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,8 @@ public record Caller(
         boolean authenticated,
         @Nullable String operator,
         @Nullable String authorization,
-        String request) {
+        String request)
+        implements Principal {
 
     /// The header in which `tamada` and the dashboard send the name of their user.
     public static final String OPERATOR_HEADER = "Tamada-Operator";
@@ -35,6 +37,12 @@ public record Caller(
                         .formatted(
                                 name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)),
                                 address.getHostAddress());
+    }
+
+    /// The OpenAPI generator knows that a [Principal] parameter is not part of the request.
+    @Override
+    public String getName() {
+        return actor();
     }
 
     /// The actor, the request and the current time, for the configuration history and for events.

@@ -7,6 +7,10 @@ import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Patch;
 import io.micronaut.http.annotation.Put;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
@@ -26,14 +30,32 @@ final class ConfigController {
                         ports.store(), ports.check(), ports.snapshots(), new Waiting(ports.time()));
     }
 
+    /// Changes settings of the dynamic configuration. A null value removes a setting.
     @Patch("/config")
+    @RequestBody(
+            required = true,
+            content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
+    @ApiResponse(
+            responseCode = "200",
+            description = "The new configuration.",
+            content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
+    @ApiResponse(responseCode = "422", description = "A setting is invalid.")
     HttpResponse<byte[]> patchConfig(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         return withSettings(
                 CommandBody.required(request, body), patch -> configs.patch(patch, caller));
     }
 
+    /// Replaces the dynamic configuration.
     @Put("/config")
+    @RequestBody(
+            required = true,
+            content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
+    @ApiResponse(
+            responseCode = "200",
+            description = "The new configuration.",
+            content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
+    @ApiResponse(responseCode = "422", description = "A setting is invalid.")
     HttpResponse<byte[]> replaceConfig(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         return withSettings(

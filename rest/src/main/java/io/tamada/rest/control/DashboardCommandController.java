@@ -5,6 +5,10 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
@@ -21,18 +25,37 @@ final class DashboardCommandController {
         this.page = ports.page();
     }
 
-    /// The access rule verifies the password, so nothing remains to be done here.
+    /// Verifies the credentials that were entered in the dashboard.
     @Post("/ui/login")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The access rule has accepted them.",
+            content = @Content(schema = @Schema(type = "object")))
     HttpResponse<byte[]> login() {
         return Reply.json(200, "{}").toResponse();
     }
 
+    /// Shows this member's latest log lines and its longest and heaviest queries.
     @Post("/ui/inspect")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The logs and queries.",
+            content =
+                    @Content(
+                            schema =
+                                    @Schema(
+                                            implementation =
+                                                    CommandSchemas.InspectionReport.class)))
     HttpResponse<byte[]> inspect() {
         return Reply.json(200, page.inspection().get()).toResponse();
     }
 
+    /// Sends a command to another member for the dashboard.
     @Post("/ui/forward")
+    @RequestBody(
+            required = true,
+            content = @Content(schema = @Schema(implementation = CommandSchemas.ForwardBody.class)))
+    @ApiResponse(responseCode = "200", description = "The response of that member.")
     HttpResponse<byte[]> forward(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         return CommandBody.required(request, body)

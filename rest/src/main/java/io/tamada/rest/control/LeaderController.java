@@ -6,6 +6,10 @@ import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Post;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
@@ -36,7 +40,19 @@ final class LeaderController {
                         ports.snapshots(), ports.startCheck(), ports.page().members());
     }
 
+    /// Performs or schedules a switchover.
     @Post("/switchover")
+    @RequestBody(
+            required = true,
+            content =
+                    @Content(
+                            schema =
+                                    @Schema(
+                                            implementation =
+                                                    CommandSchemas.LeaderChangeBody.class)))
+    @ApiResponse(responseCode = "200", description = "The leader has changed.")
+    @ApiResponse(responseCode = "202", description = "The switchover is scheduled.")
+    @ApiResponse(responseCode = "412", description = "The state of the cluster does not permit it.")
     HttpResponse<byte[]> switchover(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());
@@ -51,13 +67,27 @@ final class LeaderController {
                 .toResponse();
     }
 
+    /// Cancels the scheduled switchover.
     @Delete("/switchover")
+    @ApiResponse(responseCode = "200", description = "It is cancelled.")
+    @ApiResponse(responseCode = "404", description = "No switchover is scheduled.")
     HttpResponse<byte[]> cancelSwitchover(Caller caller) {
         ports.onCommand().accept(caller.author());
         return leaders.delete().toResponse();
     }
 
+    /// Performs a manual failover.
     @Post("/failover")
+    @RequestBody(
+            required = true,
+            content =
+                    @Content(
+                            schema =
+                                    @Schema(
+                                            implementation =
+                                                    CommandSchemas.LeaderChangeBody.class)))
+    @ApiResponse(responseCode = "200", description = "The leader has changed.")
+    @ApiResponse(responseCode = "412", description = "The state of the cluster does not permit it.")
     HttpResponse<byte[]> failover(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());

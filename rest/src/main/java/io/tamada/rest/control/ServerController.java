@@ -5,6 +5,10 @@ import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Post;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
@@ -32,19 +36,39 @@ final class ServerController {
                         ports.startCheck());
     }
 
+    /// Restarts this member's PostgreSQL server, or schedules a restart.
     @Post("/restart")
+    @RequestBody(
+            content = @Content(schema = @Schema(implementation = CommandSchemas.RestartBody.class)))
+    @ApiResponse(responseCode = "200", description = "The server has restarted.")
+    @ApiResponse(responseCode = "202", description = "The restart is scheduled.")
+    @ApiResponse(responseCode = "409", description = "Another restart is already scheduled.")
+    @ApiResponse(responseCode = "503", description = "The restart was refused or has failed.")
     HttpResponse<byte[]> restart(Caller caller, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());
         return CommandBody.optional(body).withScalars(servers::restart).toResponse();
     }
 
+    /// Cancels a scheduled or waiting restart.
     @Delete("/restart")
+    @ApiResponse(responseCode = "200", description = "It is cancelled.")
+    @ApiResponse(responseCode = "404", description = "No restart is scheduled.")
     HttpResponse<byte[]> cancelRestart(Caller caller) {
         ports.onCommand().accept(caller.author());
         return servers.forget().toResponse();
     }
 
+    /// Replaces the data directory of this standby with a new copy.
     @Post("/reinitialize")
+    @RequestBody(
+            content =
+                    @Content(
+                            schema =
+                                    @Schema(
+                                            implementation =
+                                                    CommandSchemas.ReinitializeBody.class)))
+    @ApiResponse(responseCode = "200", description = "The copy has started.")
+    @ApiResponse(responseCode = "503", description = "The request was refused.")
     HttpResponse<byte[]> reinitialize(Caller caller, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());
         return CommandBody.optional(body)
@@ -52,14 +76,21 @@ final class ServerController {
                 .toResponse();
     }
 
+    /// Reloads the agent's configuration file.
     @Post("/reload")
+    @ApiResponse(responseCode = "202", description = "The reload is scheduled.")
     HttpResponse<byte[]> reload(Caller caller) {
         ports.onCommand().accept(caller.author());
         ports.reload().run();
         return Reply.sentence(202, "reload scheduled").toResponse();
     }
 
+    /// Checks whether PostgreSQL would start again with its current configuration.
     @Post(StartCheck.PATH)
+    @ApiResponse(
+            responseCode = "200",
+            description = "The result of the check.",
+            content = @Content(schema = @Schema(implementation = StartCheck.Result.class)))
     HttpResponse<byte[]> checkStart() {
         return Reply.json(200, ports.startCheck().run(StartCheck.TIMEOUT).json()).toResponse();
     }

@@ -6,47 +6,40 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.failsafe.FailsafeCall;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
-import java.nio.charset.StandardCharsets;
+import io.tamada.rest.api.ApiJson;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The wire of `POST /failsafe`, as Patroni speaks it, and one header more.
-public final class FailsafeDocument {
+/// The request of a leader that asks for an acknowledgement in failsafe mode, in Patroni's format.
+///
+/// @param name the name of the leader.
+/// @param slots the positions of the leader's replication slots in bytes, by name.
+public record FailsafeDocument(
+        String name, String connUrl, String apiUrl, Map<String, Long> slots) {
 
-    /// The whole body of a consent.
+    /// The whole body of an acknowledgement.
     public static final String ACCEPTED = "Accepted";
 
-    /// How far the member's data reach, in bytes.
+    /// The response header with the member's WAL position in bytes.
     public static final String LSN_HEADER = "lsn";
 
-    /// For how many milliseconds a Tamada has consented; a Patroni does not say.
+    /// The response header with the validity of the acknowledgement in milliseconds. Patroni does
+    // not send it.
     public static final String TTL_HEADER = "x-tamada-consent-ms";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private FailsafeDocument() {}
-
     public static String of(FailsafeCall call) {
-        return new String(
-                Json.bytes(
-                        json -> {
-                            json.writeStartObject();
-                            json.writeStringField("name", call.leader().value());
-                            json.writeStringField("conn_url", call.connUrl());
-                            json.writeStringField("api_url", call.apiUrl());
-                            json.writeObjectFieldStart("slots");
-                            for (Map.Entry<String, Lsn> slot : call.slots().entrySet()) {
-                                json.writeNumberField(slot.getKey(), slot.getValue().value());
-                            }
-                            json.writeEndObject();
-                            json.writeEndObject();
-                        }),
-                StandardCharsets.UTF_8);
+        Map<String, Long> slots = new LinkedHashMap<>();
+        call.slots().forEach((name, position) -> slots.put(name, position.value()));
+        return ApiJson.text(
+                new FailsafeDocument(call.leader().value(), call.connUrl(), call.apiUrl(), slots));
     }
 
-    /// The leader that asks, or null when the text is not such a document.
+    /// Returns the leader that asks, or null if the text is not such a request.
     public static @Nullable MemberName leaderOf(String text) {
         try {
             JsonNode document = JSON.readTree(text);
@@ -59,7 +52,7 @@ public final class FailsafeDocument {
         }
     }
 
-    /// Where the leader's slots are, by name; what cannot be read is left out.
+    /// Returns the positions of the leader's slots by name, except those that cannot be read.
     public static SortedMap<String, Lsn> slotsOf(String text) {
         SortedMap<String, Lsn> slots = new TreeMap<>();
         try {

@@ -1,140 +1,181 @@
 package io.tamada.rest.document;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import static io.tamada.rest.document.Fields.positiveOrAbsent;
+import static io.tamada.rest.document.Fields.trueOrAbsent;
+import static io.tamada.rest.document.Fields.unlessEmpty;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.wal.Lsn;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.health.HealthFacts.SyncRole;
 import io.tamada.rest.health.HealthVerdict;
-import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The status of this member: `/patroni`, and the body of every health check.
+/// The status of one member. It is the body of `/patroni` and of the health checks. Other members
+/// read it in a leader race, so it has Patroni's field names and types. A flag is either true or
+/// absent.
 ///
-/// Peers read it in a leader race, so it keeps Patroni's names and JSON types: positions are
-/// numbers, absent things are left out.
-public final class StatusDocument {
+/// @param state the state of PostgreSQL, such as `running`; `unknown` if it does not respond.
+/// @param role the role of the server, such as `primary`, `standby_leader` or `replica`.
+/// @param serverVersion the value of `server_version_num`.
+/// @param xlog the WAL position of the server.
+/// @param replicationState how a standby receives WAL: `streaming` or `in archive recovery`.
+/// @param replication the rows of `pg_stat_replication`.
+/// @param clusterUnlocked true if no member holds the leader lock.
+/// @param pause true if the cluster is in maintenance mode.
+/// @param watchdogFailed true if required fencing is unavailable.
+/// @param dcsLastSeen when the agent last reached etcd, in seconds since 1970.
+/// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
+/// @param pendingRestartReason the changed parameters that require a restart, by name.
+/// @param loggerQueueSize the number of log records that wait to be written, if it is unusual.
+public record StatusDocument(
+        String state,
+        @Nullable String postmasterStartTime,
+        String role,
+        @Nullable Integer serverVersion,
+        @Nullable WalPosition xlog,
+        @Nullable Boolean syncStandby,
+        @Nullable Boolean quorumStandby,
+        @Nullable Long timeline,
+        @Nullable String replicationState,
+        @Nullable List<StandbyConnection> replication,
+        @Nullable Boolean clusterUnlocked,
+        @Nullable Boolean failsafeModeIsActive,
+        @Nullable Boolean pause,
+        @Nullable Boolean watchdogFailed,
+        long dcsLastSeen,
+        @Nullable Map<String, Object> tags,
+        @Nullable String databaseSystemIdentifier,
+        @Nullable JsonNode scheduledRestart,
+        @Nullable Boolean pendingRestart,
+        @Nullable Map<String, PendingParameter> pendingRestartReason,
+        PatroniIdentity patroni,
+        @Nullable Long loggerQueueSize,
+        @Nullable Long loggerRecordsLost,
+        AgentStatus tamada) {
 
-    /// A queue of this many log records is normal (Patroni shows longer ones only).
+    /// Patroni reports the length of the log queue only above this size.
     private static final int NORMAL_LOG_QUEUE_SIZE = 2;
 
-    private StatusDocument() {}
+    /// The WAL position of a primary or of a standby, in bytes.
+    @Schema(oneOf = {PrimaryPosition.class, StandbyPosition.class})
+    public sealed interface WalPosition {}
 
-    /// @param verdict of the health check that is answered; healthy for `/patroni`.
-    public static byte[] of(StatusFacts facts, HealthVerdict verdict) {
-        return Json.bytes(json -> write(json, facts, verdict));
+    /// The position up to which a primary has written WAL.
+    public record PrimaryPosition(long location) implements WalPosition {}
+
+    /// The positions up to which a standby has received and replayed WAL.
+    ///
+    /// @param replayedTimestamp the commit time of the last replayed transaction; null if there is
+    ///     none.
+    /// @param paused whether WAL replay is paused.
+    public record StandbyPosition(
+            long receivedLocation,
+            long replayedLocation,
+            @JsonInclude @Schema(requiredMode = Schema.RequiredMode.REQUIRED)
+                    @Nullable String replayedTimestamp,
+            boolean paused)
+            implements WalPosition {}
+
+    /// A row of `pg_stat_replication`.
+    ///
+    /// @param clientAddr null for a connection through a Unix-domain socket.
+    public record StandbyConnection(
+            String usename,
+            String applicationName,
+            @JsonInclude @Schema(requiredMode = Schema.RequiredMode.REQUIRED)
+                    @Nullable String clientAddr,
+            String state,
+            String syncState,
+            int syncPriority) {
+
+        static StandbyConnection of(ServerStatus.ReplicationConnection row) {
+            return new StandbyConnection(
+                    row.user(),
+                    row.applicationName(),
+                    row.clientAddress(),
+                    row.state(),
+                    row.syncState(),
+                    row.syncPriority());
+        }
     }
 
-    private static void write(JsonGenerator json, StatusFacts facts, HealthVerdict verdict)
-            throws IOException {
-        json.writeStartObject();
-        json.writeStringField("state", facts.state());
+    /// The names of the cluster and the member.
+    ///
+    /// @param version the Patroni version with which the agent is compatible.
+    public record PatroniIdentity(String version, String scope, String name) {}
+
+    /// @param verdict the result of the health check; healthy for `/patroni`.
+    public static StatusDocument of(StatusFacts facts, HealthVerdict verdict) {
+        DocumentHeader header = facts.header();
         ServerStatus status = facts.status();
-        if (status == null) {
-            json.writeStringField("role", facts.role());
-        } else {
-            server(json, facts, status);
-        }
-        if (facts.clusterUnlocked()) {
-            json.writeBooleanField("cluster_unlocked", true);
-        }
-        if (facts.failsafeActive()) {
-            json.writeBooleanField("failsafe_mode_is_active", true);
-        }
-        if (facts.paused()) {
-            json.writeBooleanField("pause", true);
-        }
-        if (facts.unfenced()) {
-            json.writeBooleanField("watchdog_failed", true);
-        }
-        json.writeNumberField("dcs_last_seen", facts.dcsLastSeen());
-        Json.tags(json, facts.header().tags());
         SystemIdentifier system = facts.system();
-        if (system != null) {
-            json.writeStringField("database_system_identifier", system.value());
-        }
-        String planned = facts.scheduledRestart();
-        if (planned != null) {
-            RestartPart.planned(json, planned);
-        }
-        if (status != null && status.pendingRestart()) {
-            RestartPart.write(json, status.restart());
-        }
-        json.writeObjectFieldStart("patroni");
-        json.writeStringField("version", facts.header().patroniVersion());
-        json.writeStringField("scope", facts.header().scope());
-        json.writeStringField("name", facts.header().member().value());
-        json.writeEndObject();
-        if (facts.logQueueSize() > NORMAL_LOG_QUEUE_SIZE) {
-            json.writeNumberField("logger_queue_size", facts.logQueueSize());
-            if (facts.logRecordsLost() > 0) {
-                json.writeNumberField("logger_records_lost", facts.logRecordsLost());
-            }
-        }
-        TamadaPart.write(json, facts.header(), facts.snapshot(), status, verdict);
-        json.writeEndObject();
+        SyncRole syncRole = status == null ? SyncRole.ASYNC : facts.syncRole();
+        PendingRestart restart =
+                status != null && status.pendingRestart() ? status.restart() : null;
+        boolean logIsBehind = facts.logQueueSize() > NORMAL_LOG_QUEUE_SIZE;
+        return new StatusDocument(
+                facts.state(),
+                status == null ? null : PostgresTimestamp.patroni(status.postmasterStart()),
+                facts.role(),
+                status == null ? null : status.serverVersion(),
+                status != null && facts.tellsPosition() ? position(status) : null,
+                trueOrAbsent(syncRole == SyncRole.SYNC),
+                trueOrAbsent(syncRole == SyncRole.QUORUM),
+                status == null ? null : (long) status.timeline().id(),
+                facts.replicationState(),
+                status == null
+                        ? null
+                        : unlessEmpty(
+                                status.replication().stream().map(StandbyConnection::of).toList()),
+                trueOrAbsent(facts.clusterUnlocked()),
+                trueOrAbsent(facts.failsafeActive()),
+                trueOrAbsent(facts.paused()),
+                trueOrAbsent(facts.unfenced()),
+                facts.dcsLastSeen(),
+                unlessEmpty(header.tags().all()),
+                system == null ? null : system.value(),
+                scheduledRestart(facts.scheduledRestart()),
+                trueOrAbsent(restart != null),
+                restart == null ? null : PendingParameter.of(restart),
+                new PatroniIdentity(
+                        header.patroniVersion(), header.scope(), header.member().value()),
+                logIsBehind ? facts.logQueueSize() : null,
+                logIsBehind ? positiveOrAbsent(facts.logRecordsLost()) : null,
+                AgentStatus.of(header, facts.snapshot(), status, verdict));
     }
 
-    private static void server(JsonGenerator json, StatusFacts facts, ServerStatus status)
-            throws IOException {
-        json.writeStringField(
-                "postmaster_start_time", PostgresTimestamp.patroni(status.postmasterStart()));
-        json.writeStringField("role", facts.role());
-        json.writeNumberField("server_version", status.serverVersion());
-        if (facts.tellsPosition()) {
-            position(json, status);
-        }
-        switch (facts.syncRole()) {
-            case SYNC -> json.writeBooleanField("sync_standby", true);
-            case QUORUM -> json.writeBooleanField("quorum_standby", true);
-            case ASYNC -> {}
-        }
-        json.writeNumberField("timeline", status.timeline().id());
-        String replicationState = facts.replicationState();
-        if (replicationState != null) {
-            json.writeStringField("replication_state", replicationState);
-        }
-        replication(json, status.replication());
+    public byte[] toJson() {
+        return RecordWriter.bytes(this);
     }
 
-    private static void position(JsonGenerator json, ServerStatus status) throws IOException {
-        json.writeObjectFieldStart("xlog");
-        if (status.inRecovery()) {
-            Lsn replayed = orZero(status.replayed());
-            Lsn received = status.received() == null ? replayed : status.received();
-            json.writeNumberField("received_location", received.value());
-            json.writeNumberField("replayed_location", replayed.value());
-            json.writeFieldName("replayed_timestamp");
-            String timestamp = status.replayTimestamp();
-            json.writeString(timestamp == null ? null : PostgresTimestamp.patroni(timestamp));
-            json.writeBooleanField("paused", status.replayPaused());
-        } else {
-            json.writeNumberField("location", orZero(status.written()).value());
+    private static WalPosition position(ServerStatus status) {
+        if (!status.inRecovery()) {
+            return new PrimaryPosition(
+                    Objects.requireNonNullElse(status.written(), Lsn.ZERO).value());
         }
-        json.writeEndObject();
+        Lsn replayed = Objects.requireNonNullElse(status.replayed(), Lsn.ZERO);
+        String timestamp = status.replayTimestamp();
+        return new StandbyPosition(
+                Objects.requireNonNullElse(status.received(), replayed).value(),
+                replayed.value(),
+                timestamp == null ? null : PostgresTimestamp.patroni(timestamp),
+                status.replayPaused());
     }
 
-    private static void replication(JsonGenerator json, List<ReplicationConnection> connections)
-            throws IOException {
-        if (connections.isEmpty()) {
-            return;
-        }
-        json.writeArrayFieldStart("replication");
-        for (ReplicationConnection connection : connections) {
-            json.writeStartObject();
-            json.writeStringField("usename", connection.user());
-            json.writeStringField("application_name", connection.applicationName());
-            json.writeStringField("client_addr", connection.clientAddress());
-            json.writeStringField("state", connection.state());
-            json.writeStringField("sync_state", connection.syncState());
-            json.writeNumberField("sync_priority", connection.syncPriority());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static Lsn orZero(@Nullable Lsn position) {
-        return position == null ? Lsn.ZERO : position;
+    /// As in Patroni, the start time of the server appears only in the member's key in etcd.
+    static @Nullable JsonNode scheduledRestart(@Nullable String json) {
+        return json != null && ApiJson.parse(json) instanceof ObjectNode schedule
+                ? schedule.without("postmaster_start_time")
+                : null;
     }
 }

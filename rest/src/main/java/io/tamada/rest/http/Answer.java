@@ -3,8 +3,9 @@ package io.tamada.rest.http;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.MutableHttpResponse;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
-import io.tamada.rest.document.SmallDocuments;
+import io.tamada.rest.document.ErrorDocument;
 import org.jspecify.annotations.Nullable;
 
 /// A response whose body is already rendered.
@@ -35,7 +36,7 @@ public record Answer(int status, ContentType type, byte[] body, @Nullable String
     }
 
     public static Answer error(int status, String sentence) {
-        return json(status, SmallDocuments.error(sentence));
+        return json(status, ApiJson.bytes(ErrorDocument.of(sentence)));
     }
 
     public MutableHttpResponse<byte[]> toResponse() {

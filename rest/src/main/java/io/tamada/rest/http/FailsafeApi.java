@@ -6,13 +6,13 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ProbeBoard;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.Admission;
 import io.tamada.rest.control.MemberAddresses;
 import io.tamada.rest.control.Reply;
+import io.tamada.rest.document.ErrorDocument;
 import io.tamada.rest.document.FailsafeDocument;
-import io.tamada.rest.document.SmallDocuments;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -102,8 +102,7 @@ public final class FailsafeApi {
     private static final String LEADING = "Running as a leader";
 
     private static Reply error(int status, String message) {
-        return Reply.json(
-                status, new String(SmallDocuments.error(message), StandardCharsets.UTF_8));
+        return Reply.json(status, ApiJson.text(ErrorDocument.of(message)));
     }
 
     private static Reply disabled() {

@@ -49,7 +49,7 @@ final class StatusBodies {
         }
         byte[] body = rendered.bodies().get(verdict);
         if (body == null) {
-            body = StatusDocument.of(facts, verdict);
+            body = StatusDocument.of(facts, verdict).toJson();
             rendered.bodies().put(verdict, body);
         }
         return body;

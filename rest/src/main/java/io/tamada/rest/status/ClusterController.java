@@ -1,20 +1,28 @@
 package io.tamada.rest.status;
 
 import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.document.ClusterDocument;
-import io.tamada.rest.document.MembershipPart;
-import io.tamada.rest.document.SmallDocuments;
+import io.tamada.rest.document.ErrorDocument;
+import io.tamada.rest.document.HistoryDocument;
+import io.tamada.rest.document.MembershipDocument;
 import io.tamada.rest.health.HealthVerdict;
-import io.tamada.rest.http.Answer;
 import io.tamada.rest.http.ReadApi;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 
 /// Reports the state of the cluster as this member last read it from etcd.
@@ -28,68 +36,95 @@ final class ClusterController {
         this.api = api;
     }
 
+    /// Lists the members of the cluster.
     @Get("/cluster")
-    HttpResponse<byte[]> cluster() {
+    @ApiResponse(
+            responseCode = "200",
+            description = "The topology.",
+            content = @Content(schema = @Schema(implementation = ClusterDocument.class)))
+    HttpResponse<?> cluster() {
         MembershipStatus nodes = api.membership();
         Snapshot snapshot = api.snapshot();
         if (snapshot != null && snapshot.view() != null) {
-            return Answer.json(
-                            200, ClusterDocument.of(api.header(), snapshot, snapshot.view(), nodes))
-                    .toResponse();
+            return HttpResponse.ok(
+                    ClusterDocument.of(api.header(), snapshot, snapshot.view(), nodes));
         }
-        String error = HealthVerdict.NO_CLUSTER_VIEW.sentence();
-        return (nodes == null
-                        ? Answer.error(503, error)
-                        : Answer.json(503, MembershipPart.beginning(error, nodes)))
-                .toResponse();
+        return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE)
+                .body(
+                        new ErrorDocument(
+                                HealthVerdict.NO_CLUSTER_VIEW.sentence(),
+                                nodes == null ? null : MembershipDocument.of(nodes)));
     }
 
+    /// Shows the health of the cluster for the dashboard.
     @Get("/ui/overview")
-    HttpResponse<byte[]> overview() {
+    @ApiResponse(
+            responseCode = "200",
+            description = "The overview.",
+            content = @Content(schema = @Schema(ref = "ClusterOverview")))
+    String overview() {
         return withView(
                 503,
+                (snapshot, view) ->
+                        api.monitoring()
+                                .overview(
+                                        snapshot,
+                                        ApiJson.bytes(
+                                                ClusterDocument.of(
+                                                        api.header(),
+                                                        snapshot,
+                                                        view,
+                                                        api.membership()))));
+    }
+
+    /// Lists the timeline switches of the cluster. Each row has the timeline that ended, the WAL
+    /// position in bytes, the reason and, if they are known, the time and the new leader.
+    ///
+    /// @return The rows, oldest first.
+    @Get("/history")
+    List<List<Object>> history() {
+        return withView(503, (_, view) -> HistoryDocument.of(view.history()));
+    }
+
+    /// Shows the dynamic configuration.
+    @Get("/config")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The configuration as it is stored.",
+            content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
+    String config() {
+        ClusterConfig config = withView(502, (_, view) -> view).config();
+        if (config == null) {
+            throw unavailable(502, "there is no configuration in the store");
+        }
+        return config.json();
+    }
+
+    /// Lists the members that a leader must reach in failsafe mode.
+    ///
+    /// @return The API URLs by member name.
+    @Get("/failsafe")
+    Map<String, String> failsafeMembers() {
+        return withView(
+                502,
                 (snapshot, view) -> {
-                    byte[] cluster =
-                            ClusterDocument.of(api.header(), snapshot, view, api.membership());
-                    return Answer.json(
-                            200,
-                            api.monitoring()
-                                    .overview(snapshot, cluster)
-                                    .getBytes(StandardCharsets.UTF_8));
+                    if (!snapshot.config().failsafeMode()) {
+                        throw unavailable(502, "failsafe mode is disabled");
+                    }
+                    return view.failsafe().urls();
                 });
     }
 
-    @Get("/history")
-    HttpResponse<byte[]> history() {
-        return withView(503, (_, view) -> Answer.json(200, SmallDocuments.history(view.history())));
-    }
-
-    @Get("/config")
-    HttpResponse<byte[]> config() {
-        return withView(
-                502,
-                (_, view) ->
-                        view.config() == null
-                                ? Answer.error(502, "there is no configuration in the store")
-                                : Answer.json(200, SmallDocuments.config(view.config().json())));
-    }
-
-    @Get("/failsafe")
-    HttpResponse<byte[]> failsafeMembers() {
-        return withView(
-                502,
-                (snapshot, view) ->
-                        snapshot.config().failsafeMode()
-                                ? Answer.json(200, SmallDocuments.failsafe(view))
-                                : Answer.error(502, "failsafe mode is disabled"));
-    }
-
-    private HttpResponse<byte[]> withView(
-            int statusWithoutView, BiFunction<Snapshot, ClusterView, Answer> document) {
+    private <T> T withView(int statusWithoutView, BiFunction<Snapshot, ClusterView, T> document) {
         Snapshot snapshot = api.snapshot();
-        return (snapshot == null || snapshot.view() == null
-                        ? Answer.error(statusWithoutView, HealthVerdict.NO_CLUSTER_VIEW.sentence())
-                        : document.apply(snapshot, snapshot.view()))
-                .toResponse();
+        if (snapshot == null || snapshot.view() == null) {
+            throw unavailable(statusWithoutView, HealthVerdict.NO_CLUSTER_VIEW.sentence());
+        }
+        return document.apply(snapshot, snapshot.view());
+    }
+
+    /// Patroni responds with 502 on some of these endpoints, and with 503 on the others.
+    private static ProblemException unavailable(int status, String message) {
+        return new ProblemException(status, "unavailable", message);
     }
 }

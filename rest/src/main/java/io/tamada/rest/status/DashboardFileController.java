@@ -4,6 +4,9 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MutableHttpResponse;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import java.io.IOException;
@@ -26,18 +29,33 @@ final class DashboardFileController {
     /// Each file is read once, so that the dashboard still opens when the disk hangs.
     private final Map<String, byte[]> files = new ConcurrentHashMap<>();
 
+    /// Serves the page of the dashboard.
     @Get("/ui")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The page.",
+            content = @Content(mediaType = "text/html", schema = @Schema(type = "string")))
     HttpResponse<byte[]> page() {
         return file("index.html", "text/html")
                 .header("content-security-policy", CONTENT_SECURITY_POLICY);
     }
 
+    /// Serves the script of the dashboard.
     @Get("/ui/app.js")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The script.",
+            content = @Content(mediaType = "text/javascript", schema = @Schema(type = "string")))
     HttpResponse<byte[]> script() {
         return file("app.js", "text/javascript");
     }
 
+    /// Serves the style sheet of the dashboard.
     @Get("/ui/app.css")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The style sheet.",
+            content = @Content(mediaType = "text/css", schema = @Schema(type = "string")))
     HttpResponse<byte[]> styles() {
         return file("app.css", "text/css");
     }

@@ -9,16 +9,19 @@ import io.micronaut.http.annotation.Header;
 import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.TaskScheduler;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
-import io.tamada.rest.document.SmallDocuments;
 import io.tamada.rest.http.Answer;
 import io.tamada.rest.http.ReadApi;
 import jakarta.inject.Named;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -41,8 +44,15 @@ final class EventController {
         this.scheduler = scheduler;
     }
 
-    /// Returns the cluster's events if `after` is present, and otherwise this member's journal.
+    /// Lists the cluster's events if `after` is present, and otherwise this member's journal.
+    ///
+    /// @param after the sequence number of the last event that the client has, or 0.
+    /// @param limit the number of journal entries. The default is 100.
     @Get("/events")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The events or the entries, oldest first.",
+            content = @Content(schema = @Schema(ref = "EventList")))
     HttpResponse<byte[]> events(
             @QueryValue @Nullable String after, @QueryValue @Nullable String limit) {
         List<String> events =
@@ -51,10 +61,21 @@ final class EventController {
                         : cursor(after).advance(agent.monitoring()).stream()
                                 .map(Monitoring.Event::json)
                                 .toList();
-        return Answer.json(200, SmallDocuments.events(events)).toResponse();
+        return Answer.json(
+                        200,
+                        ("[" + String.join(",\n", events) + "]").getBytes(StandardCharsets.UTF_8))
+                .toResponse();
     }
 
+    /// Streams the cluster's events as server-sent events.
+    ///
+    /// @param after the sequence number of the last event that the client has.
+    /// @param lastEventId overrides `after` when a client reconnects.
     @Get("/events/stream")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The data of each event is a ClusterEvent.",
+            content = @Content(mediaType = "text/event-stream", schema = @Schema(type = "string")))
     HttpResponse<?> stream(
             Caller caller,
             @QueryValue @Nullable String after,

@@ -5,6 +5,9 @@ import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.greeting.GreetingApi;
@@ -26,7 +29,13 @@ final class GreetingController {
         this.greetings = greetings;
     }
 
+    /// Performs the discovery handshake between nodes with managed etcd. Its parameters are
+    // internal to Tamada.
     @Get("/greeting")
+    @ApiResponse(
+            responseCode = "200",
+            description = "A challenge, or the signed description of this node.",
+            content = @Content(schema = @Schema(type = "object")))
     HttpResponse<byte[]> greeting(HttpRequest<?> request) {
         Map<String, String> query =
                 new HashMap<>(request.getParameters().asMap(String.class, String.class));

@@ -5,13 +5,17 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Header;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
+import io.tamada.rest.document.StatusDocument;
 import io.tamada.rest.document.WhyDocument;
 import io.tamada.rest.health.HealthVerdict;
-import io.tamada.rest.http.Answer;
 import io.tamada.rest.http.ReadApi;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +33,20 @@ final class MemberStatusController {
         this.api = api;
     }
 
-    /// Agents compare WAL positions in a leader race, so they wait for a new reading. With quorum
-    /// commit, only one standby may have the latest acknowledged transaction, and its position of a
-    /// second ago would let another standby be promoted without that transaction.
+    /// Shows the status of this member.
     @Get("/patroni")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The status.",
+            content = @Content(schema = @Schema(implementation = StatusDocument.class)))
     HttpResponse<byte[]> status(@Header(HttpHeaders.USER_AGENT) @Nullable String client)
             throws InterruptedException {
         if (client == null || !(client.startsWith("Tamada/") || client.startsWith("Patroni/"))) {
             return api.status().toResponse();
         }
+        // Agents compare WAL positions in a leader race, so they wait for a new reading. With
+        // quorum commit, only one standby may have the latest acknowledged transaction, and its
+        // position of a second ago would let another standby be promoted without that transaction.
         Monotonic demanded = api.demandReading();
         while (!api.isReadSince(demanded) && !api.isLate(demanded)) {
             Thread.sleep(POLL_INTERVAL);
@@ -45,18 +54,25 @@ final class MemberStatusController {
         return api.statusReadSince(demanded).toResponse();
     }
 
+    /// Exports the metrics of this member.
     @Get("/metrics")
+    @ApiResponse(
+            responseCode = "200",
+            description = "The Prometheus text format.",
+            content = @Content(mediaType = "text/plain", schema = @Schema(type = "string")))
     HttpResponse<byte[]> metrics() {
         return api.metrics().toResponse();
     }
 
+    /// Explains the current decision of this member and the latest changes of leader.
+    ///
+    /// @return The explanation.
     @Get("/why")
-    HttpResponse<byte[]> why() {
+    WhyDocument why() {
         Snapshot snapshot = api.snapshot();
-        return (snapshot == null
-                        ? Answer.error(503, HealthVerdict.NO_CLUSTER_VIEW.sentence())
-                        : Answer.json(
-                                200, WhyDocument.of(api.header(), snapshot, api.agent().why())))
-                .toResponse();
+        if (snapshot == null) {
+            throw ProblemException.unavailable(HealthVerdict.NO_CLUSTER_VIEW.sentence());
+        }
+        return WhyDocument.of(api.header(), snapshot, api.agent().why());
     }
 }

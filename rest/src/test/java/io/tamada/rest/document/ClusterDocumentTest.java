@@ -13,8 +13,8 @@ import io.tamada.core.postgres.ClientGate;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.rest.World;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -30,8 +30,12 @@ class ClusterDocumentTest {
         DocumentHeader header =
                 new DocumentHeader("demo", new MemberName("node-a"), world.tags, "0.1.0", "4.1.3");
         return JSON.readTree(
-                ClusterDocument.of(
-                        header, Objects.requireNonNull(world.snapshots.latest()), world.view()));
+                ApiJson.bytes(
+                        ClusterDocument.of(
+                                header,
+                                Objects.requireNonNull(world.snapshots.latest()),
+                                world.view(),
+                                null)));
     }
 
     @Test
@@ -123,10 +127,7 @@ class ClusterDocumentTest {
 
     @Test
     void historyLeavesOutWhatIsNotKnown() {
-        assertThat(
-                        new String(
-                                SmallDocuments.history(world.view().history()),
-                                StandardCharsets.UTF_8))
+        assertThat(ApiJson.text(HistoryDocument.of(world.view().history())))
                 .isEqualTo(
                         "[[1,25000000,\"no recovery target specified\","
                                 + "\"2026-01-02T03:04:05+00:00\",\"node-b\"],[2,30000000,\"odd\"]]");

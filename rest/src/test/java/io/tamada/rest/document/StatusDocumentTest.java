@@ -18,6 +18,7 @@ import io.tamada.core.member.RejoinStep;
 import io.tamada.core.rejoin.Progress;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.rest.World;
+import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts;
 import io.tamada.rest.health.HealthVerdict;
 import java.io.IOException;
@@ -45,21 +46,23 @@ class StatusDocumentTest {
     }
 
     private JsonNode document() throws IOException {
-        return JSON.readTree(StatusDocument.of(facts(world, 0), HealthVerdict.HEALTHY));
+        return written(StatusDocument.of(facts(world, 0), HealthVerdict.HEALTHY));
+    }
+
+    /// Every test also checks that the writer of the health checks agrees with the API's mapper.
+    private static JsonNode written(StatusDocument document) throws IOException {
+        assertThat(document.toJson())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo(ApiJson.text(document));
+        return JSON.readTree(document.toJson());
     }
 
     @Test
     void aScheduledRestartIsShownWithoutTheRunOfTheServerThatIsMeant() {
-        byte[] shown =
-                Json.bytes(
-                        json -> {
-                            json.writeStartObject();
-                            RestartPart.planned(
-                                    json, "{\"role\":\"replica\",\"postmaster_start_time\":\"x\"}");
-                            json.writeEndObject();
-                        });
-        assertThat(new String(shown, StandardCharsets.UTF_8))
-                .isEqualTo("{\"scheduled_restart\":{\"role\":\"replica\"}}");
+        JsonNode shown =
+                StatusDocument.scheduledRestart(
+                        "{\"role\":\"replica\",\"postmaster_start_time\":\"x\"}");
+        assertThat(String.valueOf(shown)).isEqualTo("{\"role\":\"replica\"}");
     }
 
     @Test
@@ -146,8 +149,7 @@ class StatusDocumentTest {
 
     @Test
     void beforeAnythingIsKnownTheStateIsStarting() throws IOException {
-        JsonNode document =
-                JSON.readTree(StatusDocument.of(facts(world, 0), HealthVerdict.STARTING));
+        JsonNode document = written(StatusDocument.of(facts(world, 0), HealthVerdict.STARTING));
         assertThat(document.get("state").textValue()).isEqualTo("starting");
         assertThat(document.get("role").textValue()).isEqualTo("uninitialized");
         assertThat(document.get("cluster_unlocked").booleanValue()).isTrue();
@@ -192,8 +194,7 @@ class StatusDocumentTest {
         world.leader = null;
         world.whyNot = "nofailover is set";
         world.publish();
-        JsonNode document =
-                JSON.readTree(StatusDocument.of(facts(world, 3), HealthVerdict.HEALTHY));
+        JsonNode document = written(StatusDocument.of(facts(world, 3), HealthVerdict.HEALTHY));
         assertThat(document.get("tags").toString())
                 .isEqualTo("{\"nofailover\":true,\"rank\":7,\"zone\":\"north\"}");
         assertThat(document.get("pause").booleanValue()).isTrue();

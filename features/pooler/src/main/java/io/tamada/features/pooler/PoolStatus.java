@@ -6,16 +6,19 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The answer to `GET /pooler`.
+/// The status of a pooler. It is the body of the health checks under `/pooler`.
 ///
-/// @param target the member that it points at; empty for none, as is `trouble`.
-/// @param databases figures of PgBouncer by database, under the names of their metrics.
+/// @param target the member to whose server the pooler connects; empty if there is none.
+/// @param trouble why the pooler is failing; empty if it is not.
+/// @param databases the statistics of PgBouncer by database, under the names of their metrics.
+@OpenAPIExtraSchema
 public record PoolStatus(
         State state,
         int port,

@@ -6,6 +6,10 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
@@ -18,13 +22,27 @@ import org.jspecify.annotations.Nullable;
 @RequiresAccess(AccessLevel.OPERATOR)
 final class PoolerController {
 
+    /// Describes the request for the OpenAPI document.
+    ///
+    /// @param step `requirements`, `check`, `pause`, `resume`, `await` or `story`.
+    /// @param member the member whose server is about to stop.
+    record PauseStepBody(String step, @Nullable String member, @Nullable Integer withinMs) {}
+
     private final RunningFeatures features;
 
     PoolerController(RunningFeatures features) {
         this.features = features;
     }
 
+    /// Runs a step of a planned pause of the poolers. Its bodies are internal to Tamada.
     @Post("/pooler")
+    @RequestBody(
+            required = true,
+            content = @Content(schema = @Schema(implementation = PauseStepBody.class)))
+    @ApiResponse(
+            responseCode = "200",
+            description = "The result of the step.",
+            content = @Content(schema = @Schema(type = "object")))
     HttpResponse<byte[]> runPauseStep(HttpRequest<?> request, @Body @Nullable String body) {
         return CommandBody.required(request, body).withScalars(this::step).toResponse();
     }
