@@ -8,13 +8,11 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.Secrets;
 import io.tamada.features.api.AgentEvent;
-import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebQuestions;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.rest.AgentFacts;
-import io.tamada.rest.Monitoring;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.control.ControlPorts;
 import io.tamada.rest.control.PageRequests;
@@ -36,8 +34,6 @@ final class AgentApi {
     static RestServer server(
             Shared shared,
             LinuxPostgresControl postgres,
-            AgentJournal journal,
-            AgentMonitoring monitoring,
             FeatureHost features,
             PlannedStopReport stopReport,
             ControlStore control,
@@ -50,7 +46,7 @@ final class AgentApi {
                         shared.probe,
                         shared.deadline,
                         shared.clock,
-                        facts(shared, journal, monitoring));
+                        facts(shared, new FeatureMonitoring(features, shared)));
         RestServer server =
                 new RestServer(
                         shared::rest,
@@ -79,10 +75,8 @@ final class AgentApi {
                                                 SettingsMapping.peers(shared.settings.get())),
                                         () -> inspect(postgres)),
                                 stopReport,
-                                author -> {
-                                    features.publish(new AgentEvent.CommandReceived(author));
-                                    monitoring.events().commanded(author);
-                                }));
+                                author ->
+                                        features.publish(new AgentEvent.CommandReceived(author))));
         server.provide(features);
         if (node != null) {
             reads.ofNode(node::membership);
@@ -91,14 +85,14 @@ final class AgentApi {
         return server;
     }
 
-    private static AgentFacts facts(Shared shared, AgentJournal journal, Monitoring monitoring) {
+    private static AgentFacts facts(Shared shared, FeatureMonitoring monitoring) {
         AgentLog log = AgentLog.installed();
         return new AgentFacts(
                 shared::storeLastSeenEpochSeconds,
                 () -> log == null ? 0 : log.queueSize(),
                 () -> log == null ? 0 : log.recordsLost(),
-                journal.file()::latest,
-                journal.why(),
+                monitoring::journal,
+                monitoring.why(),
                 monitoring,
                 shared.featureHealth);
     }

@@ -17,11 +17,13 @@ import io.tamada.core.port.Poolers;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.api.AgentEvent;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.rest.peer.HttpFailsafePeers;
 import io.tamada.rest.peer.HttpPeerProbe;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What the decision loop sees and acts through, put together.
@@ -30,7 +32,7 @@ record LoopParts(
         Shared shared,
         LinuxPostgresControl postgres,
         ClusterRecordFile record,
-        AgentJournal journal,
+        Consumer<AgentEvent> events,
         HttpPeerProbe peers,
         Poolers poolers) {
 
@@ -46,7 +48,7 @@ record LoopParts(
                         shared.orders,
                         poolers,
                         shared.clock,
-                        new LogJournal(overrule(), journal.file(), shared.clock)),
+                        new LogJournal(overrule(), events, shared.clock)),
                 () -> profile(identity),
                 shared.settings::over,
                 bootstrapConfig(),

@@ -36,8 +36,6 @@ import io.tamada.dcs.grpc.EtcdWatch;
 import io.tamada.features.api.AgentEvent;
 import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.LocalInstance;
-import io.tamada.features.observability.events.EventKeeper;
-import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.node.DepartureCheck;
 import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebQuestions;
@@ -88,8 +86,6 @@ public final class Wiring {
     private final LinuxPostgresControl postgres;
     private final ClusterRecordFile record;
     private final FeatureHost features;
-    private final AgentJournal journal;
-    private final AgentMonitoring monitoring;
     private final LateControlStore control = new LateControlStore();
     private final PlannedStopHooks stopHooks;
     private final RestServer rest;
@@ -156,10 +152,6 @@ public final class Wiring {
                                 shared.featureHealth));
         this.stopHooks =
                 new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
-        this.journal = new AgentJournal(beside, shared.clock, members);
-        this.monitoring =
-                new AgentMonitoring(
-                        shared.settings, shared.clock, journal.why().terms(), features::metrics);
         this.record =
                 new ClusterRecordFile(
                         beside,
@@ -169,15 +161,7 @@ public final class Wiring {
                         () -> shared.waker.wakeWithin(RECORD_NEWS));
         this.rest =
                 AgentApi.server(
-                        shared,
-                        postgres,
-                        journal,
-                        monitoring,
-                        features,
-                        stopHooks,
-                        control,
-                        this::readAgain,
-                        node);
+                        shared, postgres, features, stopHooks, control, this::readAgain, node);
         this.succession = new Succession(shared, data);
         this.release = new ReleaseWatch(Fences.guardDirectory(settings), this::releaseOrder);
     }
@@ -212,6 +196,10 @@ public final class Wiring {
             return REFUSED;
         }
         features.start();
+        features.publish(
+                new AgentEvent.AgentStarted(
+                        !postgres.observe().isDown()
+                                || Guard.standsIn(Fences.guardDirectory(settings))));
         try {
             return runWithServer();
         } catch (InterruptedException e) {
@@ -224,7 +212,6 @@ public final class Wiring {
             features.close(CloseReason.SERVER_UNCHANGED);
             shared.restarts.close();
             record.close();
-            journal.close();
             postgres.close();
         }
     }
@@ -241,9 +228,6 @@ public final class Wiring {
             }
             if (unclear == null) {
                 record.open();
-                journal.open(
-                        !postgres.observe().isDown()
-                                || Guard.standsIn(Fences.guardDirectory(settings)));
             }
             return unclear;
         } catch (IOException e) {
@@ -286,12 +270,7 @@ public final class Wiring {
                     new PatroniControlStore(beside.kv(), settings.namespace(), settings.scope());
             control.connect(operators);
             features.connected(beside);
-            monitoring.connect(beside);
-            try (AgentJournal.InStore _ = journal.connect(settings.name(), operators);
-                    EventKeeper events = monitoring.events()) {
-                events.start(operators, journal.incidents()::whyGone);
-                return runLoop(etcd, SettingsMapping.profile(settled, postgres.identity()));
-            }
+            return runLoop(etcd, SettingsMapping.profile(settled, postgres.identity()));
         }
     }
 
@@ -313,7 +292,14 @@ public final class Wiring {
                         () -> !(postgres.observe().directory() instanceof DataDirectory.Empty));
         Fences fences = new Fences(settings, postgres, shared, this::guardStruck);
         HaLoop turns =
-                new LoopParts(settings, shared, postgres, record, journal, peers, stopHooks)
+                new LoopParts(
+                                settings,
+                                shared,
+                                postgres,
+                                record,
+                                features::publish,
+                                peers,
+                                stopHooks)
                         .loop(store(etcd, name), fences.ladder(), profile.identity());
         loop = turns;
         if (stopping) {
@@ -321,7 +307,7 @@ public final class Wiring {
         }
         watch(etcd);
         fences.start();
-        Thread incidents = journal.incidents().watch(etcd, postgres.processes());
+        features.publish(new AgentEvent.LoopStarted(etcd::unreachable, etcd::raftTerm));
         try {
             Action.Exit exit = new LoopThread(turns, shared.waker, () -> endBy(name)).run();
             if (exit.code() == Succession.EXIT_CODE) {
@@ -344,7 +330,6 @@ public final class Wiring {
             rest.stop();
             release.close();
             fences.close();
-            incidents.interrupt();
         }
     }
 
@@ -361,7 +346,6 @@ public final class Wiring {
                 ReadOutcome read = super.read(timeout);
                 if (read instanceof ReadOutcome.View) {
                     features.publish(new AgentEvent.StoreRead(sent.until(shared.clock.now())));
-                    journal.incidents().readIn(sent.until(shared.clock.now()));
                 }
                 return name.checked(departure.checked(read));
             }
@@ -376,9 +360,6 @@ public final class Wiring {
                         keys.prefix(),
                         (key, before, after) -> {
                             features.keyChanged(key);
-                            if (key.equals(keys.eventsChanged)) {
-                                monitoring.events().changed();
-                            }
                             if (keys.beginsRace(key, after) && postgres.observe().isStandby()) {
                                 shared.probe.demand();
                             }
@@ -390,7 +371,6 @@ public final class Wiring {
                             shared.waker.wake();
                             // A watch that begins anew may have missed some.
                             features.keyChanged(null);
-                            monitoring.events().changed();
                         });
     }
 
@@ -418,8 +398,6 @@ public final class Wiring {
         shared.wakeDeadman();
         tellServer(snapshot);
         features.publish(snapshot);
-        journal.observed(snapshot);
-        monitoring.observed(snapshot);
         release.observed(snapshot, postgres.processes().postmaster());
         // The loop reads once a turn in any case.
         if (watch != null) {
@@ -429,7 +407,6 @@ public final class Wiring {
 
     private void guardStruck(Guard.Strike strike) {
         features.publish(new AgentEvent.GuardFenced(strike.at(), strike.lateness()));
-        journal.guardStruck(strike);
     }
 
     private void tellServer(Snapshot snapshot) {

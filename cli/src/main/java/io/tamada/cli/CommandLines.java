@@ -32,9 +32,6 @@ import io.tamada.cli.view.ShowConfigCommand;
 import io.tamada.cli.view.TopologyCommand;
 import io.tamada.command.RootCommand;
 import io.tamada.features.api.InstalledFeatures;
-import io.tamada.features.observability.command.EventsCommand;
-import io.tamada.features.observability.command.WatchCommand;
-import io.tamada.features.observability.command.WhyCommand;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -67,10 +64,7 @@ public final class CommandLines {
                 ListCommand.class,
                 TopologyCommand.class,
                 HistoryCommand.class,
-                EventsCommand.class,
-                WatchCommand.class,
                 ReportCommand.class,
-                WhyCommand.class,
                 DoctorCommand.class,
                 MembershipCommand.class,
                 ShowConfigCommand.class,

@@ -5,7 +5,6 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.DeadLeader;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
-import io.tamada.features.observability.events.LeaderTerms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.Objects;
 public final class ReleaseMain {
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TERM_TIMEOUT = Duration.ofSeconds(2);
 
     private ReleaseMain() {}
 
@@ -41,13 +41,13 @@ public final class ReleaseMain {
             }
             // The reason goes first, so that the next leader finds it.
             // An agent that takes the key back removes it.
-            new LeaderTerms(
-                            order.key().name(),
-                            new PatroniControlStore(etcd.kv(), order.namespace(), order.scope()))
-                    .releasedByGuard(order.key().createRevision());
+            DeadLeader.recordRelease(
+                    new PatroniControlStore(etcd.kv(), order.namespace(), order.scope()),
+                    order.key(),
+                    TERM_TIMEOUT);
             ClusterKeys keys = new ClusterKeys(order.namespace(), order.scope());
             if (DeadLeader.release(etcd.kv(), keys, order.key(), PATIENCE)) {
-                System.err.println(LeaderTerms.GUARD_RELEASED);
+                System.err.println(DeadLeader.GUARD_RELEASED);
             }
         }
     }

@@ -9,12 +9,11 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.observability.journal.Event;
-import io.tamada.features.observability.journal.Journal;
+import io.tamada.features.api.AgentEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,7 @@ public final class LogJournal implements LoopJournal {
     private static final int LONG_TEXT = 80;
 
     private final String overrule;
-    private final Journal journal;
+    private final Consumer<AgentEvent> events;
     private final TimeSource time;
     private @Nullable RuleId lastRule;
     private String lastBecause = "";
@@ -42,10 +41,10 @@ public final class LogJournal implements LoopJournal {
     private String toldFailure = "";
 
     /// @param overrule the command that names this member as the next leader.
-    /// @param journal hears what cannot be seen in the loop's snapshots.
-    public LogJournal(String overrule, Journal journal, TimeSource time) {
+    /// @param events receives what the snapshots do not show, and must not block.
+    public LogJournal(String overrule, Consumer<AgentEvent> events, TimeSource time) {
         this.overrule = overrule;
-        this.journal = journal;
+        this.events = events;
         this.time = time;
     }
 
@@ -152,11 +151,7 @@ public final class LogJournal implements LoopJournal {
         String line = name(action) + ": " + reason;
         if (!line.equals(lastFailure)) {
             LOG.warn("could not be done: {}", line);
-            journal.add(
-                    new Event(
-                            Instant.now(),
-                            Event.Kind.FAILURE,
-                            Map.of("step", name(action), "reason", reason)));
+            events.accept(new AgentEvent.StepFailed(Instant.now(), name(action), reason));
             lastFailure = line;
         }
     }

@@ -7,8 +7,7 @@ import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.observability.journal.Journal;
-import java.nio.file.Path;
+import io.tamada.features.api.AgentEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,14 +18,11 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// How loudly the log tells of what the loop does.
 class LogJournalTest {
 
     private static final Logger LOG = Logger.getLogger("tamada");
-
-    @TempDir static Path directory = Path.of("");
 
     private final List<String> lines = new ArrayList<>();
     private final Handler handler =
@@ -44,8 +40,8 @@ class LogJournalTest {
                 public void close() {}
             };
     private Monotonic now = new Monotonic(0);
-    private final Journal events = new Journal(directory);
-    private final LogJournal journal = new LogJournal("etcdctl", events, () -> now);
+    private final List<AgentEvent> events = new ArrayList<>();
+    private final LogJournal journal = new LogJournal("etcdctl", events::add, () -> now);
 
     @BeforeEach
     void listen() {
@@ -94,10 +90,10 @@ class LogJournalTest {
     void aRaceThatWasLostIsNoWarningAndNoFailureAndStepsAreToldInWords() {
         journal.raceLost("the leader is node3");
         assertThat(lines).containsExactly("INFO did not win the race: the leader is node3");
-        assertThat(events.latest(9)).isEmpty();
+        assertThat(events).isEmpty();
         journal.failed(new Action.Instance(new PostgresCommand.StartAsPrimary()), "busy");
         assertThat(lines.getLast()).isEqualTo("WARN could not be done: start as primary: busy");
-        assertThat(events.latest(9)).singleElement().asString().contains("start as primary");
+        assertThat(events).singleElement().asString().contains("start as primary");
     }
 
     @Test

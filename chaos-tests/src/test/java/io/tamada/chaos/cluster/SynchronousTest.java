@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.chaos.Thorough;
-import io.tamada.features.observability.events.LeaderTerms;
+import io.tamada.dcs.DeadLeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -152,8 +152,8 @@ class SynchronousTest {
 
         TestNode next = cluster.awaitPrimaryOtherThan(old, BACK);
         assertThat(ledger.end().missingOn(next)).isEmpty();
-        assertThat(old.agent().output()).contains(LeaderTerms.GUARD_RELEASED);
-        assertThat(cluster.tamada("why")).contains(LeaderTerms.GUARD_RELEASED);
+        assertThat(old.agent().output()).contains(DeadLeader.GUARD_RELEASED);
+        assertThat(cluster.tamada("why")).contains(DeadLeader.GUARD_RELEASED);
         old.start();
     }
 

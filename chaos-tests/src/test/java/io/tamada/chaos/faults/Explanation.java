@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
 import io.tamada.features.observability.journal.Cause;
-import io.tamada.features.observability.journal.Event;
+import io.tamada.platform.runtime.WrittenMoment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -58,7 +58,7 @@ final class Explanation {
                         .filter(
                                 line ->
                                         line.matches("\\d{4}-.*")
-                                                && line.compareTo(Event.stamp(since)) > 0)
+                                                && line.compareTo(WrittenMoment.utc(since)) > 0)
                         .collect(Collectors.joining("\n"));
         List<String> complaints = new ArrayList<>();
         for (Cause cause : Cause.values()) {

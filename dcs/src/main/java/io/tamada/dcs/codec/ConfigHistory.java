@@ -8,12 +8,11 @@ import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.ConfigChange.Setting;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.runtime.WrittenMoment;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,9 +38,6 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
     static final int LONGEST_CONFIGURATION = 16_384;
     private static final int LONGEST_WORDS = 120;
 
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
-
     public ConfigHistory {
         changes = List.copyOf(changes);
     }
@@ -66,7 +62,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
         }
         ConfigChange change =
                 new ConfigChange(
-                        STAMP.format(Instant.ofEpochMilli(author.atEpochMillis())),
+                        WrittenMoment.utc(Instant.ofEpochMilli(author.atEpochMillis())),
                         words(author.by()),
                         words(author.how()),
                         settings(before == null ? last : before, after));

@@ -1,10 +1,8 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import io.tamada.features.observability.journal.Event;
+import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SortedSet;
@@ -21,12 +19,12 @@ final class Causes {
     private final String since;
 
     Causes(Instant now) {
-        since = Event.stamp(now.minus(LATELY));
+        since = WrittenMoment.utc(now.minus(LATELY));
     }
 
     /// @param journal the answer to `/events`; anything else tells nothing.
     void add(String member, String journal) {
-        for (JsonNode event : events(journal)) {
+        for (JsonNode event : ApiJson.parse(journal)) {
             String time = event.path("time").asText();
             if (event.has("cause") && time.compareTo(since) > 0) {
                 lines.add(
@@ -36,14 +34,6 @@ final class Causes {
                                                         time, member, event.path("what").asText()))
                                 + "\n");
             }
-        }
-    }
-
-    private static JsonNode events(String journal) {
-        try {
-            return new ObjectMapper().readTree(journal);
-        } catch (JsonProcessingException other) {
-            return MissingNode.getInstance();
         }
     }
 

@@ -1,12 +1,11 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.Format;
 import io.tamada.command.LeaderHistory;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.rest.api.ApiJson;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.Set;
 /// clock.
 final class EventRows {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> COLUMNS =
             List.of("Time", "Member", "Event", "Rule", "What", "TL", "Leader");
 
@@ -30,16 +28,11 @@ final class EventRows {
     /// @param array a list of events in JSON.
     /// @return false when it is none.
     boolean add(String member, String array) {
-        try {
-            JsonNode events = JSON.readTree(array);
-            if (!events.isArray()) {
-                return false;
-            }
+        JsonNode events = ApiJson.parse(array);
+        if (events.isArray()) {
             events.forEach(event -> add(member, event));
-            return true;
-        } catch (JsonProcessingException _) {
-            return false;
         }
+        return events.isArray();
     }
 
     /// @param lines each an event in JSON; what is none is left out.
@@ -65,7 +58,7 @@ final class EventRows {
     }
 
     private static JsonNode event(LeaderTerm term, LeaderTerm.Turn turn, String what) {
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = ApiJson.MAPPER.createObjectNode();
         json.put("time", turn.at());
         json.put("kind", "etcd");
         json.put("rule", turn.rule());

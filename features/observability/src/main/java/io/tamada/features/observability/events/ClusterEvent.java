@@ -1,19 +1,21 @@
 package io.tamada.features.observability.events;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.Map;
 
-/// One event, as it is stored, shown and sent. Texts that are not known are empty.
+/// An event of the cluster, as it is stored, served and delivered. An unknown text is empty.
 ///
-/// @param seq counts the events of the cluster; the cursor.
-/// @param id the same in every delivery.
-/// @param rule the code of the rule that has caused it.
-/// @param episode the same from one change of leader to the next.
-/// @param actor who has asked for it.
-/// @param phases of a change of leader, in milliseconds and in order.
+/// @param seq the sequence number of the event in the cluster, which clients use as a cursor.
+/// @param id a unique identifier that is the same in every delivery of the event.
+/// @param rule the code of the rule that caused the event.
+/// @param episode a number that stays the same from one change of leader to the next.
+/// @param actor who requested the change.
+/// @param phases the phases of a change of leader, in order, with their lengths in milliseconds.
 /// @param unknownFields the fields that another release has stored; they are passed on unchanged.
 @RecordBuilder
 public record ClusterEvent(
@@ -29,10 +31,10 @@ public record ClusterEvent(
         long episode,
         String actor,
         Map<String, Long> phases,
-        Map<String, JsonNode> unknownFields)
+        @JsonAnyGetter Map<String, JsonNode> unknownFields)
         implements ClusterEventBuilder.With {
 
-    /// The log gives it its number, its time and its episode.
+    /// Creates an event to which the log has yet to assign a number, a time and an episode.
     static ClusterEvent of(EventKind kind, String member, String text) {
         return new ClusterEvent(
                 0,
@@ -50,16 +52,16 @@ public record ClusterEvent(
                 Map.of());
     }
 
-    /// Reads what `GET /events?after=` answers; anything else has none.
+    /// Reads the response of `GET /events?after=`. Any other text yields an empty list.
     public static List<ClusterEvent> listOf(String json) {
-        return EventCodec.readEvents(EventCodec.parse(json));
+        return EventCodec.readEvents(ApiJson.parse(json));
     }
 
     public boolean hasKind(EventKind other) {
         return kind.equals(other.word());
     }
 
-    /// All of it in one line.
+    /// Describes the event in one line.
     public String sentence() {
         return text
                 + (reason.isEmpty() ? "" : ": " + reason)
@@ -68,6 +70,6 @@ public record ClusterEvent(
     }
 
     public String json() {
-        return EventCodec.write(this).toString();
+        return ApiJson.MAPPER.valueToTree(this).toString();
     }
 }

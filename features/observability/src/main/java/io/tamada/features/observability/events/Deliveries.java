@@ -4,6 +4,7 @@ import io.tamada.config.Webhook;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 
 /// Holds one [WebhookSender] for each webhook. A webhook's cursor in etcd moves only after the
@@ -12,6 +13,7 @@ final class Deliveries {
 
     private final DroppedEvents dropped;
     private final BiFunction<Webhook, ClusterEvent, WebhookResult> transport;
+    private final Executor executor;
     private final Runnable onProgress;
     private final Map<String, WebhookSender> senders = new HashMap<>();
 
@@ -19,7 +21,9 @@ final class Deliveries {
     Deliveries(
             DroppedEvents dropped,
             BiFunction<Webhook, ClusterEvent, WebhookResult> transport,
+            Executor executor,
             Runnable onProgress) {
+        this.executor = executor;
         this.dropped = dropped;
         this.transport = transport;
         this.onProgress = onProgress;
@@ -36,7 +40,7 @@ final class Deliveries {
         for (Webhook hook : hooks) {
             senders.computeIfAbsent(
                             hook.name(),
-                            _ -> new WebhookSender(hook, dropped, transport, onProgress))
+                            _ -> new WebhookSender(hook, dropped, transport, executor, onProgress))
                     .offer(hook, stored);
         }
     }

@@ -1,11 +1,6 @@
 package io.tamada.features.observability.events;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,15 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Converts events and the event log to and from JSON.
+/// Reads events and the event log from JSON. Both are written as the records that they are.
 ///
 /// Members of different releases share the stored log, and each of them rewrites it. The reader
 /// therefore gives a default value to every field that is missing or has an unexpected type, and
-/// keeps the unknown fields of an event. The writer always writes every field, because some earlier
-/// releases discard the whole log if one field is missing.
+/// keeps the unknown fields of an event. No field of these records may be null, because a null
+/// field is not written, and some earlier releases discard the whole log if one field is missing.
 final class EventCodec {
-
-    static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Set<String> EVENT_FIELDS =
             Set.of(
@@ -40,15 +33,6 @@ final class EventCodec {
                     "phases");
 
     private EventCodec() {}
-
-    /// Returns a missing node if the text is not JSON.
-    static JsonNode parse(String json) {
-        try {
-            return JSON.readTree(json);
-        } catch (JsonProcessingException _) {
-            return MissingNode.getInstance();
-        }
-    }
 
     static EventLog readLog(JsonNode json) {
         return new EventLog(
@@ -138,33 +122,5 @@ final class EventCodec {
                     }
                 });
         return numbers;
-    }
-
-    static ObjectNode write(EventLog log) {
-        ObjectNode json = JSON.createObjectNode();
-        json.set("told", JSON.valueToTree(log.told()));
-        ArrayNode events = json.putArray("events");
-        log.events().forEach(event -> events.add(write(event)));
-        log.counts().forEach(json.putObject("counts")::put);
-        log.delivered().forEach(json.putObject("delivered")::put);
-        return json;
-    }
-
-    static ObjectNode write(ClusterEvent event) {
-        ObjectNode json =
-                JSON.createObjectNode()
-                        .put("seq", event.seq())
-                        .put("id", event.id())
-                        .put("time", event.time())
-                        .put("kind", event.kind())
-                        .put("severity", event.severity())
-                        .put("member", event.member())
-                        .put("text", event.text())
-                        .put("rule", event.rule())
-                        .put("reason", event.reason())
-                        .put("episode", event.episode())
-                        .put("actor", event.actor());
-        event.phases().forEach(json.putObject("phases")::put);
-        return json.setAll(event.unknownFields());
     }
 }

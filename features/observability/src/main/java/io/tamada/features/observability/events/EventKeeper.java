@@ -4,40 +4,31 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.Webhook;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.decision.TermCauses;
-import io.tamada.core.lease.LeaseState;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.dcs.PatroniControlStore;
-import io.tamada.dcs.codec.ConfigHistory;
-import io.tamada.platform.runtime.Waker;
-import java.time.Duration;
+import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this member's copy of the [EventLog], and writes the log while this member speaks for the
-/// cluster. A thread of its own does that: the loop only leaves its snapshot here.
-public final class EventKeeper implements AutoCloseable {
+/// Keeps this member's copy of the [EventLog] up to date, adds new events to the log in etcd, and
+/// passes the stored events to the webhooks. Only [#synchronize] waits for etcd.
+public final class EventKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventKeeper.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     private static final int WAITING_LIMIT = 1000;
 
     /// One write must not displace events that no webhook has been offered yet.
@@ -45,31 +36,29 @@ public final class EventKeeper implements AutoCloseable {
 
     private record Turn(Snapshot snapshot, Takeover takeover) {}
 
-    private record Sources(Changes changes, FailoverAnnouncer announcer) {}
-
     private record Command(ClusterEvent event, Instant at) {}
 
     private final Supplier<AgentSettings> settings;
-    private final Waker waker = new Waker();
+    private final Runnable requestSynchronization;
     private final Queue<Command> commands = new ArrayBlockingQueue<>(WAITING_LIMIT);
     private final DroppedEvents dropped = new DroppedEvents();
     private final Deliveries deliveries;
-    private final LongFunction<@Nullable LeaseState> leases;
     private volatile @Nullable Turn turn;
     private volatile @Nullable EventLog log;
     private volatile boolean stale = true;
-    private volatile boolean closed;
     private long revision;
     private boolean warned;
 
-    /// @param onDelivery hears the webhook's name, and whether an attempt has succeeded.
-    /// @param leases reads the state of a lease from etcd.
+    /// @param onDelivery receives the webhook's name, and whether an attempt has succeeded.
+    /// @param senders runs each task on a new thread.
+    /// @param requestSynchronization makes another thread call [#synchronize].
     public EventKeeper(
             Supplier<AgentSettings> settings,
             BiConsumer<String, Boolean> onDelivery,
-            LongFunction<@Nullable LeaseState> leases) {
-        this.leases = leases;
+            Executor senders,
+            Runnable requestSynchronization) {
         this.settings = settings;
+        this.requestSynchronization = requestSynchronization;
         this.deliveries =
                 new Deliveries(
                         dropped,
@@ -81,24 +70,15 @@ public final class EventKeeper implements AutoCloseable {
                                     hook.name(), result.kind() == WebhookResult.Kind.DELIVERED);
                             return result;
                         },
-                        waker::wake);
-    }
-
-    /// @param whyGone finds out what has become of a leader whose lease has run out.
-    public void start(PatroniControlStore store, UnaryOperator<String> whyGone) {
-        StoredCauses causes = new StoredCauses(store);
-        Sources sources =
-                new Sources(
-                        new Changes(causes, whyGone),
-                        new FailoverAnnouncer(settings.get().name(), causes, leases));
-        Thread.ofPlatform().name("events").daemon().start(() -> work(store, sources));
+                        senders,
+                        requestSynchronization);
     }
 
     public EventLog log() {
         return Objects.requireNonNullElse(log, EventLog.EMPTY);
     }
 
-    /// Counts of before would be zero, and rise with the first reading.
+    /// Whether the log has been read. Until then, its counters must not be exported as zero.
     public boolean hasRead() {
         return log != null;
     }
@@ -113,61 +93,37 @@ public final class EventKeeper implements AutoCloseable {
         return dropped;
     }
 
-    /// Called by the loop's thread, after each turn.
-    public void observed(Snapshot snapshot) {
+    void observed(Snapshot snapshot) {
         Turn last = turn;
         turn = new Turn(snapshot, (last == null ? Takeover.NONE : last.takeover()).after(snapshot));
-        waker.wake();
     }
 
     /// The key in etcd may have changed.
     public void changed() {
         stale = true;
-        waker.wake();
+        requestSynchronization.run();
     }
 
-    /// Somebody has given this member a command.
-    public void commanded(ConfigChange.Author author) {
-        String self = settings.get().name().value();
-        ClusterEvent event =
-                ClusterEvent.of(EventKind.COMMAND, self, author.how() + " was sent to " + self)
-                        .withActor(author.by());
-        if (!commands.offer(new Command(event, Instant.ofEpochMilli(author.atEpochMillis())))) {
+    /// Queues an event that the cluster's state does not show, such as an operator's command.
+    public void add(EventKind kind, String member, String text, String actor, Instant at) {
+        ClusterEvent event = ClusterEvent.of(kind, member, text).withActor(actor);
+        if (!commands.offer(new Command(event, at))) {
             dropped.notRecorded(event);
         }
-        waker.wake();
+        requestSynchronization.run();
     }
 
-    private void work(PatroniControlStore store, Sources sources) {
-        try {
-            while (!closed) {
-                Turn now = turn;
-                if (now != null && now.snapshot().storeFailure() == null) {
-                    step(store, sources, now);
-                }
-                boolean _ = waker.sleep(LONGEST_SLEEP);
-            }
-        } catch (InterruptedException ending) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /// A thread that dies ends the agent, and events are not worth that.
-    private void step(PatroniControlStore store, Sources sources, Turn now) {
-        try {
-            if (!stale || read(store)) {
-                update(store, sources, now);
-            }
-        } catch (RuntimeException bug) {
-            if (!closed) {
-                LOG.error("keeping the events has failed, which is a bug; going on", bug);
-            }
+    /// Reads the log if it may have changed, and writes it if this member has something to add.
+    void synchronize(PatroniControlStore store, Changes changes, FailoverAnnouncer announcer) {
+        Turn now = turn;
+        if (now != null && now.snapshot().storeFailure() == null && (!stale || read(store))) {
+            update(store, changes, announcer, now);
         }
     }
 
     private boolean read(PatroniControlStore store) {
         stale = false;
-        PatroniControlStore.Events stored = store.events(PATIENCE);
+        PatroniControlStore.Events stored = store.events(HistoryPublisher.TIMEOUT);
         if (stored == null) {
             stale = true;
             if (!warned) {
@@ -178,7 +134,7 @@ public final class EventKeeper implements AutoCloseable {
             return false;
         }
         if (log == null || stored.revision() != revision) {
-            JsonNode json = EventCodec.parse(stored.json());
+            JsonNode json = ApiJson.parse(stored.json());
             if (!json.isObject() && !stored.json().isEmpty()) {
                 LOG.warn(
                         "the key SCOPE.tamada-events in etcd does not contain a JSON object; a new event log is started");
@@ -189,44 +145,43 @@ public final class EventKeeper implements AutoCloseable {
         return true;
     }
 
-    private void update(PatroniControlStore store, Sources sources, Turn now) {
+    private void update(
+            PatroniControlStore store, Changes changes, FailoverAnnouncer announcer, Turn now) {
         boolean speaks = speaks(now.snapshot().view(), settings.get().name());
-        boolean delivers = speaks || sources.announcer().replacesLeader();
+        boolean delivers = speaks || announcer.replacesLeader();
         List<Webhook> hooks = delivers ? settings.get().tamada().webhooks() : List.of();
         deliveries.offer(hooks, log());
         EventLog next = deliveries.recordProgress(log().knowing(hooks));
-        next = sources.announcer().apply(next, now.snapshot(), Instant.now());
+        next = announcer.apply(next, now.snapshot(), Instant.now());
         List<Command> waiting = commands.stream().limit(COMMANDS_PER_WRITE).toList();
         for (Command command : waiting) {
             next = next.plus(List.of(command.event()), command.at());
         }
         if (speaks) {
-            // Keys that were copied from another etcd bring revisions that mean nothing here.
+            // A log that was copied from another etcd contains a revision that is invalid here.
             Told told = next.told().withRevision(Math.min(next.told().revision(), revision));
             next =
-                    sources.changes()
-                            .apply(
-                                    next.withTold(told),
-                                    now.snapshot(),
-                                    now.takeover(),
-                                    Instant.now());
+                    changes.apply(
+                            next.withTold(told), now.snapshot(), now.takeover(), Instant.now());
         } else {
-            sources.changes().forget();
+            changes.forget();
         }
         if (next.equals(log())) {
             return;
         }
         WriteOutcome outcome =
                 store.replaceEvents(
-                        new PatroniControlStore.Events(next.json(), revision), PATIENCE);
+                        new PatroniControlStore.Events(next.json(), revision),
+                        HistoryPublisher.TIMEOUT);
         stale = true;
         if (outcome instanceof WriteOutcome.Done) {
             waiting.forEach(commands::remove);
-            waker.wake();
+            requestSynchronization.run();
         }
     }
 
-    /// The leader speaks. Where there is none, or a Patroni, the Tamada with the first name does.
+    /// Whether this member records the changes of the cluster. The leader does that. If there is no
+    /// leader, or it runs Patroni, the Tamada member whose name sorts first does.
     static boolean speaks(@Nullable ClusterView view, MemberName self) {
         if (view == null) {
             return false;
@@ -241,32 +196,5 @@ public final class EventKeeper implements AutoCloseable {
                 .min(Comparator.naturalOrder())
                 .filter(self::equals)
                 .isPresent();
-    }
-
-    private record StoredCauses(PatroniControlStore store) implements Changes.Causes {
-        @Override
-        public LeaderTerm.@Nullable Turn endOf(long epoch) {
-            PatroniControlStore.Terms terms = store.leaderTerms(PATIENCE);
-            for (LeaderTerm term : terms == null ? List.<LeaderTerm>of() : terms.all()) {
-                if (term.epoch() == epoch) {
-                    return TermCauses.withoutUnrelated(term).ended();
-                }
-            }
-            return null;
-        }
-
-        @Override
-        public @Nullable ConfigChange lastConfigChange() {
-            ConfigHistory history = store.noteConfig(Instant.now(), PATIENCE);
-            return history == null || history.changes().isEmpty()
-                    ? null
-                    : history.changes().getLast();
-        }
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        waker.wake();
     }
 }

@@ -4,7 +4,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.config.Webhook;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.codec.ExportFilter;
-import io.tamada.features.observability.journal.Event;
+import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +15,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The document in etcd.
+/// The document in etcd that holds the cluster's events.
 ///
-/// @param events the newest ones, the oldest of them first.
-/// @param counts how many of each kind there ever were.
-/// @param delivered up to which event each webhook is done.
+/// @param events the newest events, in chronological order.
+/// @param counts the number of events of each kind that have ever been recorded.
+/// @param delivered for each webhook, the sequence number up to which delivery is complete.
 @RecordBuilder
 public record EventLog(
         Told told, List<ClusterEvent> events, Map<String, Long> counts, Map<String, Long> delivered)
@@ -34,11 +35,11 @@ public record EventLog(
 
     /// Reads the stored log. Only a text that is not a JSON object yields an empty log.
     public static EventLog of(String json) {
-        return EventCodec.readLog(EventCodec.parse(json));
+        return EventCodec.readLog(ApiJson.parse(json));
     }
 
     String json() {
-        return EventCodec.write(this).toString();
+        return ApiJson.MAPPER.valueToTree(this).toString();
     }
 
     public long last() {
@@ -49,7 +50,7 @@ public record EventLog(
         return events.stream().filter(event -> event.seq() > seq).toList();
     }
 
-    /// Null when there is none of these kinds.
+    /// Returns null if the log has no event of these kinds.
     public @Nullable ClusterEvent newest(EventKind... kinds) {
         return events.reversed().stream()
                 .filter(event -> Stream.of(kinds).anyMatch(event::hasKind))
@@ -71,7 +72,7 @@ public record EventLog(
                     event.with()
                             .seq(++seq)
                             .id(UUID.randomUUID().toString())
-                            .time(Event.stamp(at))
+                            .time(WrittenMoment.utc(at))
                             .episode(told.epoch())
                             .reason(reason.substring(0, Math.min(reason.length(), LONGEST_REASON)))
                             .build());

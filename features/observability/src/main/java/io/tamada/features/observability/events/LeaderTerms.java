@@ -2,107 +2,82 @@ package io.tamada.features.observability.events;
 
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.TermCauses;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.TimeSource;
+import io.tamada.dcs.DeadLeader;
 import io.tamada.dcs.PatroniControlStore;
-import io.tamada.features.observability.journal.Event;
+import io.tamada.platform.runtime.WrittenMoment;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// One record per change of leader, in etcd, so that any survivor answers for a dead node: the
-/// new leader writes how its term began, the former one, if it can, why it ended.
+/// Records each term of this member as the leader in etcd, so that any surviving member can explain
+/// a change of leader. A new leader records how its term began, and the former leader, if it still
+/// can, records why its term ended.
 ///
-/// A thread of its own writes, by a connection beside the loop's. It never holds the loop; what
-/// cannot be written is tried again for a while and then left out.
-public final class LeaderTerms implements AutoCloseable {
+/// One thread passes in the snapshots, which never waits for etcd. Another one calls [#flush].
+public final class LeaderTerms {
 
-    /// Why a server ended that no agent told to.
     public static final String GUARD_STRUCK =
             "the guard ended the server: no agent renewed its deadline";
 
-    public static final String GUARD_RELEASED =
-            "agent and server have died: the guard has released the leader key";
-
-    /// Stands where the code of a rule stands: no rule of the agent ended that term.
-    static final String GUARD = "guard";
-
     static final int KEPT = 50;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_READINGS = Duration.ofSeconds(5);
-    private static final Duration LAST_WRITE = Duration.ofSeconds(3);
-    private static final int MOST_ATTEMPTS = 20;
+    private static final int ATTEMPTS_PER_FLUSH = 3;
     private static final int WAITING_LIMIT = 8;
 
-    /// The terms in the store.
+    /// The terms in etcd.
     interface Store {
-        PatroniControlStore.@Nullable Terms read(Duration timeout);
+        PatroniControlStore.@Nullable Terms read();
 
-        WriteOutcome write(List<LeaderTerm> terms, long seenRevision, long epoch, Duration timeout);
+        WriteOutcome write(List<LeaderTerm> terms, long seenRevision, long epoch);
+    }
+
+    record EtcdTerms(PatroniControlStore etcd) implements Store {
+        @Override
+        public PatroniControlStore.@Nullable Terms read() {
+            return etcd.leaderTerms(HistoryPublisher.TIMEOUT);
+        }
+
+        @Override
+        public WriteOutcome write(List<LeaderTerm> terms, long seenRevision, long epoch) {
+            return etcd.writeLeaderTerms(terms, seenRevision, epoch, HistoryPublisher.TIMEOUT);
+        }
     }
 
     private final MemberName self;
     private final Store store;
-    private final Object lock = new Object();
-    private final ArrayDeque<LeaderTerm> waiting = new ArrayDeque<>();
-    private final Thread thread =
-            Thread.ofPlatform().name("leader-terms").daemon().unstarted(this::work);
+    private final TermCauseTracker causes = new TermCauseTracker();
+    private final PendingWrites waiting;
+    private final AtomicBoolean readWanted = new AtomicBoolean(true);
     private volatile List<LeaderTerm> known = List.of();
-    private boolean readWanted = true;
-    private boolean closing;
-
     private @Nullable LeaderTerm own;
     private @Nullable LeaderTerm lastOwn;
-    private volatile @Nullable Instant strike;
-    private final TermCauseTracker causes = new TermCauseTracker();
+    private @Nullable Instant strike;
     private @Nullable Instant readAt;
 
-    public LeaderTerms(MemberName self, PatroniControlStore control) {
-        this(
-                self,
-                new Store() {
-                    @Override
-                    public PatroniControlStore.@Nullable Terms read(Duration timeout) {
-                        return control.leaderTerms(timeout);
-                    }
-
-                    @Override
-                    public WriteOutcome write(
-                            List<LeaderTerm> terms,
-                            long seenRevision,
-                            long epoch,
-                            Duration timeout) {
-                        return control.writeLeaderTerms(terms, seenRevision, epoch, timeout);
-                    }
-                });
-    }
-
-    LeaderTerms(MemberName self, Store store) {
+    LeaderTerms(MemberName self, Store store, TimeSource clock) {
+        this.waiting = new PendingWrites(WAITING_LIMIT, clock);
         this.self = self;
         this.store = store;
     }
 
-    public LeaderTerms start() {
-        thread.start();
-        return this;
-    }
-
     /// The terms as they were last read, the newest last.
-    public List<LeaderTerm> known() {
+    List<LeaderTerm> known() {
         return known;
     }
 
-    /// Called by the loop's thread, after each turn.
-    public void observed(Snapshot snapshot, Instant at) {
+    void observed(Snapshot snapshot, Instant at) {
         LeaderKey key = snapshot.view() == null ? null : snapshot.view().leader();
         switch (snapshot.lease()) {
             case LeaderLease.Held _ -> {
@@ -111,7 +86,7 @@ public final class LeaderTerms implements AutoCloseable {
                 }
             }
             case LeaderLease.Unconfirmed _ -> {
-                // Still ours, as far as anybody knows.
+                // The term continues until the lease is known to be lost.
             }
             case LeaderLease.Vacant _,
                     LeaderLease.HeldByOther _,
@@ -126,35 +101,22 @@ public final class LeaderTerms implements AutoCloseable {
                 key != null && (seen.isEmpty() || seen.getLast().epoch() != key.createRevision());
         if (isNew && (readAt == null || readAt.plus(BETWEEN_READINGS).isBefore(at))) {
             readAt = at;
-            synchronized (lock) {
-                readWanted = true;
-                lock.notifyAll();
-            }
+            readWanted.set(true);
         }
     }
 
-    /// The guard has ended the server. Any thread.
-    public void guardStruck(Instant at) {
+    /// The guard has fenced the server at this time.
+    void guardStruck(Instant at) {
         strike = at;
     }
 
-    /// Ends the term of an agent that is dead. It waits for etcd, and tries once.
-    public void releasedByGuard(long epoch) {
-        var seen = refresh();
-        LeaderTerm term = lastOf(known);
-        if (seen != null && term != null && term.epoch() == epoch) {
-            var end = new LeaderTerm.Turn(Event.stamp(Instant.now()), GUARD, GUARD_RELEASED, "");
-            var _ =
-                    store.write(
-                            with(seen.all(), term.withEnded(end)),
-                            seen.revision(),
-                            epoch,
-                            PATIENCE);
-        }
+    /// Ends the term of an agent that is exiting, if the agent has decided to step down.
+    void exiting(Instant at) {
+        ends(causes.endAtExit(at));
     }
 
-    /// A term whose server the guard had ended was over then, and for that reason, whatever the
-    /// agent noticed when it came back; one that left no reason because it died has this one.
+    /// If the guard has fenced the server during a term, the term ended at that time and for that
+    /// reason. This replaces whatever the agent noticed when it resumed.
     private void strike(LeaderLease lease, @Nullable LeaderKey key) {
         Instant at = strike;
         if (at == null) {
@@ -163,11 +125,11 @@ public final class LeaderTerms implements AutoCloseable {
         switch (lease) {
             case LeaderLease.Held _ -> strike = null;
             case LeaderLease.Vacant _, LeaderLease.HeldByOther _ -> {
-                // Once: the reader may fill it between two looks.
+                // The field is read once, because another thread may replace it.
                 List<LeaderTerm> all = known;
                 LeaderTerm term = lastOwn == null ? lastOf(all) : lastOwn;
                 if (term == null && all.isEmpty()) {
-                    // They are being read.
+                    // The stored terms have not been read yet.
                     return;
                 }
                 strike = null;
@@ -176,11 +138,15 @@ public final class LeaderTerms implements AutoCloseable {
                         && wasOn(term, at)) {
                     enqueue(
                             term.withEnded(
-                                    new LeaderTerm.Turn(Event.stamp(at), GUARD, GUARD_STRUCK, "")));
+                                    new LeaderTerm.Turn(
+                                            WrittenMoment.utc(at),
+                                            DeadLeader.GUARD,
+                                            GUARD_STRUCK,
+                                            "")));
                 }
             }
             case LeaderLease.Unconfirmed _, LeaderLease.FormerLife _, LeaderLease.Unknown _ -> {
-                // Whether the term is over the store will tell.
+                // A later read of etcd will show whether the term has ended.
             }
         }
     }
@@ -197,7 +163,7 @@ public final class LeaderTerms implements AutoCloseable {
         try {
             return !at.isBefore(Instant.parse(term.began().at()))
                     && (ended == null
-                            || (!ended.rule().equals(GUARD)
+                            || (!ended.rule().equals(DeadLeader.GUARD)
                                     && !at.isAfter(Instant.parse(ended.at()))));
         } catch (DateTimeException _) {
             return false;
@@ -233,96 +199,79 @@ public final class LeaderTerms implements AutoCloseable {
     }
 
     private void enqueue(LeaderTerm term) {
-        synchronized (lock) {
-            if (waiting.size() >= WAITING_LIMIT) {
-                waiting.removeFirst();
-            }
-            waiting.add(term);
-            lock.notifyAll();
-        }
+        waiting.add(() -> write(term));
     }
 
-    private void work() {
-        while (true) {
-            LeaderTerm next;
-            synchronized (lock) {
-                while (waiting.isEmpty() && !readWanted && !closing) {
-                    try {
-                        lock.wait();
-                    } catch (InterruptedException _) {
-                        return;
-                    }
-                }
-                if (waiting.isEmpty() && closing) {
-                    return;
-                }
-                readWanted = false;
-                next = waiting.poll();
-            }
-            if (next == null) {
-                refresh();
-            } else {
-                write(next);
-            }
+    /// Writes the queued terms in order, and reads the stored ones if they are out of date.
+    ///
+    /// @return false if a write has to be retried.
+    synchronized boolean flush() {
+        boolean complete = waiting.flush();
+        if (readWanted.get()) {
+            refresh();
         }
+        return complete;
+    }
+
+    /// Reads from etcd why the term of this epoch ended. Returns null if no reason is recorded.
+    synchronized LeaderTerm.@Nullable Turn endOf(long epoch) {
+        refresh();
+        return known.stream()
+                .filter(term -> term.epoch() == epoch)
+                .findFirst()
+                .map(term -> TermCauses.withoutUnrelated(term).ended())
+                .orElse(null);
     }
 
     private PatroniControlStore.@Nullable Terms refresh() {
-        var terms = store.read(PATIENCE);
+        readWanted.set(false);
+        var terms = store.read();
         if (terms != null) {
             known = terms.all();
         }
         return terms;
     }
 
-    private void write(LeaderTerm term) {
+    /// Returns true if the term is stored, or can never be stored.
+    private boolean write(LeaderTerm term) {
         long refusedAt = -1;
-        for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < ATTEMPTS_PER_FLUSH; attempt++) {
             var seen = refresh();
-            if (seen != null) {
-                List<LeaderTerm> next = with(seen.all(), term);
-                if (next.equals(seen.all())) {
-                    return;
-                }
-                long epoch = term.ended() == null ? term.epoch() : 0;
-                switch (store.write(next, seen.revision(), epoch, PATIENCE)) {
-                    case WriteOutcome.Done _ -> {
-                        known = next;
-                        return;
-                    }
-                    case WriteOutcome.Refused _ -> {
-                        if (refusedAt == seen.revision()) {
-                            // Nobody has written meanwhile: it is the leader key that has gone.
-                            return;
-                        }
-                        refusedAt = seen.revision();
-                    }
-                    case WriteOutcome.Unknown _ -> {
-                        // It may have been applied: the next reading tells.
-                    }
-                }
+            if (seen == null) {
+                return false;
             }
-            synchronized (lock) {
-                try {
-                    lock.wait(closing ? 50 : PAUSE.toMillis());
-                } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                    return;
+            List<LeaderTerm> next = with(seen.all(), term);
+            if (next.equals(seen.all())) {
+                return true;
+            }
+            switch (store.write(next, seen.revision(), term.ended() == null ? term.epoch() : 0)) {
+                case WriteOutcome.Done _ -> {
+                    known = next;
+                    return true;
                 }
-                if (closing && seen == null) {
-                    return;
+                case WriteOutcome.Refused _ -> {
+                    if (refusedAt == seen.revision()) {
+                        // No other member has written in between, so the leader key is gone.
+                        return true;
+                    }
+                    refusedAt = seen.revision();
+                }
+                case WriteOutcome.Unknown _ -> {
+                    // The write may have been applied, which the next read will show.
+                    return false;
                 }
             }
         }
+        return false;
     }
 
-    /// The terms with this one in its place: a term is its leader's alone to write.
+    /// Returns the list with this term added or updated. Only its own leader writes a term.
     static List<LeaderTerm> with(List<LeaderTerm> all, LeaderTerm term) {
         List<LeaderTerm> next = new ArrayList<>(all);
         for (int i = next.size() - 1; i >= 0; i--) {
             LeaderTerm other = next.get(i);
             if (other.epoch() == term.epoch() && other.leader().equals(term.leader())) {
-                // A later life that took the key back has not seen how it was won.
+                // A restarted agent that has adopted the key does not know how it was acquired.
                 LeaderTerm.Turn began = other.began();
                 next.set(
                         i,
@@ -336,23 +285,8 @@ public final class LeaderTerms implements AutoCloseable {
             }
         }
         next.add(term);
-        // A member that writes the end of its term late was not the last leader.
+        // A member may write the end of its term after a later term has begun.
         next.sort(Comparator.comparingLong(LeaderTerm::epoch));
         return List.copyOf(next.subList(Math.max(0, next.size() - KEPT), next.size()));
-    }
-
-    /// Says why the term of this agent, which ends, is over.
-    @Override
-    public void close() {
-        ends(causes.endAtExit(Instant.now()));
-        synchronized (lock) {
-            closing = true;
-            lock.notifyAll();
-        }
-        try {
-            thread.join(LAST_WRITE);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

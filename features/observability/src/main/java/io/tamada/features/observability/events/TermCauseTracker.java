@@ -8,6 +8,7 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.observability.journal.Event;
+import io.tamada.platform.runtime.WrittenMoment;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +83,7 @@ final class TermCauseTracker {
 
     private static LeaderTerm.Turn turn(Decision decision, Instant at) {
         return new LeaderTerm.Turn(
-                Event.stamp(at),
+                WrittenMoment.utc(at),
                 decision.rule().code(),
                 decision.rule().sentence(),
                 Event.clean(decision.because()));
@@ -90,6 +91,6 @@ final class TermCauseTracker {
 
     private static LeaderTerm.Turn withoutRule(Instant at, String sentence, String because) {
         return new LeaderTerm.Turn(
-                Event.stamp(at), TermCauses.LEASE, sentence, Event.clean(because));
+                WrittenMoment.utc(at), TermCauses.LEASE, sentence, Event.clean(because));
     }
 }

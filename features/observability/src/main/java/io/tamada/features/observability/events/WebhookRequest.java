@@ -5,6 +5,7 @@ import io.tamada.config.Webhook;
 import io.tamada.platform.http.WebClient;
 import io.tamada.platform.http.WebRequest;
 import io.tamada.platform.http.WebResponse;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -125,7 +126,7 @@ final class WebhookRequest {
     }
 
     static String body(Webhook.Format format, String scope, ClusterEvent event) {
-        ObjectNode json = EventCodec.JSON.createObjectNode();
+        ObjectNode json = ApiJson.MAPPER.createObjectNode();
         if (format == Webhook.Format.SLACK) {
             String text = "%s, %s: %s".formatted(scope, event.kind(), event.sentence());
             return json.put(
@@ -143,7 +144,7 @@ final class WebhookRequest {
         if (!event.member().isEmpty()) {
             json.put("subject", event.member());
         }
-        json.set("data", EventCodec.write(event));
+        json.set("data", ApiJson.MAPPER.valueToTree(event));
         return json.toString();
     }
 }

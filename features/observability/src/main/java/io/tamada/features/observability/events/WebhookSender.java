@@ -1,6 +1,7 @@
 package io.tamada.features.observability.events;
 
 import io.tamada.config.Webhook;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ final class WebhookSender {
 
     private final WebhookQueue queue;
     private final BiFunction<Webhook, ClusterEvent, WebhookResult> transport;
+    private final Executor executor;
     private final Runnable onProgress;
     private Webhook hook;
     private boolean running;
@@ -19,7 +21,9 @@ final class WebhookSender {
             Webhook hook,
             DroppedEvents dropped,
             BiFunction<Webhook, ClusterEvent, WebhookResult> transport,
+            Executor executor,
             Runnable onProgress) {
+        this.executor = executor;
         this.hook = hook;
         this.queue = new WebhookQueue(hook.name(), dropped);
         this.transport = transport;
@@ -39,8 +43,8 @@ final class WebhookSender {
         }
         queue.fill(hook, log);
         if (!running && queue.next() != null) {
+            executor.execute(this::run);
             running = true;
-            Thread.ofPlatform().name("webhook").daemon().start(this::run);
         }
     }
 
@@ -59,9 +63,17 @@ final class WebhookSender {
     private record Attempt(Webhook hook, WebhookQueue.Entry entry) {}
 
     private void run() {
-        for (Attempt attempt = awaitNext(); attempt != null; attempt = awaitNext()) {
-            finish(attempt, transport.apply(attempt.hook(), attempt.entry().event));
-            onProgress.run();
+        try {
+            for (Attempt attempt = awaitNext(); attempt != null; attempt = awaitNext()) {
+                finish(attempt, transport.apply(attempt.hook(), attempt.entry().event));
+                onProgress.run();
+            }
+        } catch (RuntimeException | Error failure) {
+            // The agent reports the failure, and the next call of offer starts a new thread.
+            synchronized (this) {
+                running = false;
+            }
+            throw failure;
         }
     }
 

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 
-/// What can go wrong, in the words that people are told.
+/// A problem that the journal records, with the message that `tamada why` shows for it.
 public enum Cause {
     AGENT_KILLED("its agent had been killed or had crashed, while the node lived on"),
     NODE_DIED("the whole node had died: agent, guard and server were gone at this start"),
@@ -37,9 +37,9 @@ public enum Cause {
         return sentence;
     }
 
-    Event event(String detail) {
+    Event event(String detail, Instant at) {
         return new Event(
-                Instant.now(),
+                at,
                 Event.Kind.CAUSE,
                 Map.of(
                         "cause",

@@ -1,38 +1,36 @@
 package io.tamada.features.observability.journal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// One line of the journal, before it has a number.
+/// An entry of the journal that has no sequence number yet.
 ///
-/// @param at by the wall clock of this node.
-/// @param fields what happened; texts and numbers by their names, in order.
+/// @param at the time by the wall clock of this node.
+/// @param fields the texts and numbers that describe what happened, by name and in order.
 public record Event(Instant at, Kind kind, Map<String, Object> fields) {
 
-    /// What a line is about.
+    /// The subject of an entry.
     public enum Kind {
-        /// The rule in force, or the facts that made it match, have changed.
+        /// The effective rule, or the facts that made it match, have changed.
         DECISION,
         /// A long operation on the instance has ended.
         OPERATION,
-        /// Another member leads, or nobody.
+        /// The cluster has another leader, or none.
         LEADER,
-        /// A step could not be done.
+        /// A step of a plan has failed.
         FAILURE,
-        /// The guard, a process beside the agent, has ended the server.
+        /// The guard has fenced the server.
         GUARD,
-        /// Something has gone wrong, for which decisions may follow.
+        /// A problem has appeared that may explain later decisions.
         CAUSE,
-        /// The agent has begun or ended.
+        /// The agent has started or exited.
         AGENT,
-        /// Lines are missing here: the disk took none.
+        /// Entries are missing here, because they could not be written to the disk.
         LOST;
 
         String word() {
@@ -40,11 +38,7 @@ public record Event(Instant at, Kind kind, Map<String, Object> fields) {
         }
     }
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
-
-    /// Programs that fail are quoted, and may have been given one.
+    /// Entries quote the output of failed programs, which may contain a password.
     private static final Pattern SECRET =
             Pattern.compile("(?i)(pass(?:word|phrase)\\s*[=:]\\s*)('[^']*'|\\S+)");
 
@@ -56,11 +50,11 @@ public record Event(Instant at, Kind kind, Map<String, Object> fields) {
         fields = new LinkedHashMap<>(fields);
     }
 
-    /// Without secrets and without a line break.
+    /// Formats the entry as one line of JSON.
     String line(long number) {
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = ApiJson.MAPPER.createObjectNode();
         json.put("seq", number);
-        json.put("time", stamp(at));
+        json.put("time", WrittenMoment.utc(at));
         json.put("kind", kind.word());
         fields.forEach(
                 (name, value) -> {
@@ -70,17 +64,10 @@ public record Event(Instant at, Kind kind, Map<String, Object> fields) {
                         default -> json.put(name, clean(value.toString()));
                     }
                 });
-        try {
-            return JSON.writeValueAsString(json);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a JSON tree always has a text", impossible);
-        }
+        return json.toString();
     }
 
-    public static String stamp(Instant at) {
-        return STAMP.format(at);
-    }
-
+    /// Shortens the text and masks the passwords in it.
     public static String clean(String text) {
         String bounded = text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) : text;
         String hidden = SECRET.matcher(bounded).replaceAll("$1***");

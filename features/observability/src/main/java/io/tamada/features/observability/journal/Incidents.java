@@ -6,35 +6,29 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.platform.http.WebQuestions;
-import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.rest.control.Body;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Writes each [Cause] into the journal when it begins. What needs a look at processes or a
-/// question to others has a thread of its own.
+/// Records the problems that a snapshot does not show, because finding them requires a check of
+/// processes or a request to another member. [Symptoms] finds the others.
 public final class Incidents {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Incidents.class);
-
-    /// A sleep that ends later by this was no sleep.
+    /// A sleep that ends this much later than planned shows that the process was frozen.
     private static final Duration LATE = Duration.ofSeconds(1);
 
     private static final int PULSES_A_TTL = 5;
 
-    /// It counts until the ttl is known.
+    /// The poll interval until the ttl is known.
     private static final Duration FIRST_PULSE = Duration.ofSeconds(1);
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -47,9 +41,9 @@ public final class Incidents {
     private final Set<Cause> standing = ConcurrentHashMap.newKeySet();
     private final Map<String, String> leaderUrls = new ConcurrentHashMap<>();
     private volatile @Nullable Snapshot last;
-    private Set<Cause> symptoms = Set.of();
     private int slowReadings;
     private long term;
+    private long polls;
 
     public Incidents(Consumer<Event> journal, TimeSource clock, WebQuestions members) {
         this.journal = journal;
@@ -58,10 +52,10 @@ public final class Incidents {
     }
 
     public void note(Cause cause, String detail) {
-        journal.accept(cause.event(detail));
+        journal.accept(cause.event(detail, Instant.now()));
     }
 
-    /// @param details empty when it is over.
+    /// Records a problem once, when it appears. Empty details mean that the problem is absent.
     private void stands(Cause cause, List<String> details) {
         if (details.isEmpty()) {
             standing.remove(cause);
@@ -70,16 +64,7 @@ public final class Incidents {
         }
     }
 
-    /// Called by the loop's thread, after each turn.
     public void observed(Snapshot turn) {
-        Map<Cause, String> found = Symptoms.of(Objects.requireNonNullElse(last, turn), turn);
-        found.forEach(
-                (cause, detail) -> {
-                    if (!symptoms.contains(cause)) {
-                        note(cause, detail);
-                    }
-                });
-        symptoms = found.keySet();
         last = turn;
         Member leader = turn.view() == null ? null : turn.view().leaderMember();
         if (leader != null) {
@@ -87,7 +72,7 @@ public final class Incidents {
         }
     }
 
-    /// Called by the loop's thread, when etcd has answered a reading.
+    /// Receives the latency of each of the HA loop's reads from etcd.
     public void readIn(Duration time) {
         slowReadings = time.compareTo(SLOW_READING) < 0 ? 0 : slowReadings + 1;
         if (slowReadings == SLOW_IN_A_ROW) {
@@ -95,7 +80,7 @@ public final class Incidents {
         }
     }
 
-    /// The guard is small and sleeps on a timer: when it is late, nothing on the node has run.
+    /// The guard only sleeps on a timer. If even the guard was late, the whole node was frozen.
     public void guardStruck(Duration lateness) {
         if (lateness.compareTo(LATE) > 0) {
             note(
@@ -104,7 +89,7 @@ public final class Incidents {
         }
     }
 
-    /// Asks a leader whose lease has run out. That may take a second.
+    /// Queries a leader whose lease has expired, to find out why. This may take a second.
     public String whyGone(String leader) {
         String url = leaderUrls.get(leader);
         String found =
@@ -122,42 +107,25 @@ public final class Incidents {
         return reason;
     }
 
-    /// Looks until the thread that is returned is interrupted.
-    public Thread watch(EtcdConnection etcd, InstanceProcesses processes) {
-        return watch(new Probes(processes::stopped, etcd::unreachable, etcd::raftTerm));
-    }
-
-    /// The sources that the thread polls.
-    record Probes(
+    /// The sources that [#poll] checks.
+    public record Probes(
             Supplier<List<String>> stoppedProcesses,
             Supplier<List<String>> unreachableEtcdMembers,
             LongSupplier raftTerm) {}
 
-    Thread watch(Probes probes) {
-        return Thread.ofPlatform().name("incidents").daemon().start(() -> look(probes));
-    }
-
-    private void look(Probes probes) {
-        for (long pulse = 1; sleeps(); pulse++) {
-            Snapshot turn = last;
-            try {
-                if (turn != null) {
-                    look(turn, pulse, probes);
-                }
-            } catch (RuntimeException bug) {
-                // A thread that dies ends the agent, and causes are not worth that.
-                LOG.debug("a look for causes has failed", bug);
-            }
+    /// Sleeps for one poll interval, and then checks the sources.
+    public void poll(Probes probes) throws InterruptedException {
+        sleep();
+        Snapshot turn = last;
+        if (turn == null) {
+            return;
         }
-    }
-
-    private void look(Snapshot turn, long pulse, Probes probes) {
         whoseSilence(turn);
-        if (pulse % PULSES_A_TTL == 0) {
+        if (++polls % PULSES_A_TTL == 0) {
             stands(Cause.PROCESS_STOPPED, probes.stoppedProcesses().get());
         }
         long currentTerm = probes.raftTerm().getAsLong();
-        // One member is enough to watch etcd.
+        // Only the leader records the problems of etcd, so that each is recorded once.
         if (turn.lease() instanceof LeaderLease.Held) {
             stands(Cause.ETCD_MEMBER_DOWN, probes.unreachableEtcdMembers().get());
             if (term != 0 && currentTerm > term) {
@@ -167,26 +135,21 @@ public final class Incidents {
         term = currentTerm;
     }
 
-    private boolean sleeps() {
+    private void sleep() throws InterruptedException {
         Snapshot turn = last;
         Duration pulse =
                 turn == null || turn.view() == null
                         ? FIRST_PULSE
                         : turn.timing().ttl().dividedBy(PULSES_A_TTL);
         Monotonic due = clock.now().plus(pulse);
-        try {
-            Thread.sleep(pulse);
-        } catch (InterruptedException ending) {
-            return false;
-        }
+        Thread.sleep(pulse);
         Duration late = due.until(clock.now());
         if (late.compareTo(LATE) > 0) {
             note(Cause.AGENT_STOOD_STILL, "for %d ms at least".formatted(late.toMillis()));
         }
-        return true;
     }
 
-    /// After a ttl the others have found out as well, if it is etcd that is gone.
+    /// Asks the other members whether they reach etcd. After one ttl, they have noticed an outage.
     void whoseSilence(Snapshot turn) {
         if (turn.storeFailure() == null || turn.view() == null || turn.viewAt() == null) {
             standing.remove(Cause.ETCD_SILENT);

@@ -1,103 +1,86 @@
 package io.tamada.features.observability.journal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The journal of this node: the newest lines in memory, from where the API shows them, and all of
-/// them, bounded, in a file. A thread of its own writes: neither the loop nor the API waits for a
-/// disk, and a disk that hangs costs lines, which are counted, and nothing else.
-public final class Journal implements AutoCloseable {
+/// The journal of this node. The newest entries are kept in memory for the REST API, and all
+/// entries are queued for a file of bounded size. Only [#open] and [#flush] wait for the disk. If
+/// the disk hangs, entries are dropped and counted.
+public final class Journal {
 
-    /// Kept in memory, and the most that the API shows.
+    /// The number of entries that are kept in memory, and the most that the REST API returns.
     public static final int SHOWN = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long FILE_LIMIT_BYTES = 1 << 20;
     private static final int WAITING_LIMIT = 1_000;
-    private static final Duration LAST_WRITE = Duration.ofSeconds(1);
 
     private final JournalSink sink;
     private final Path directory;
-    private final Object lock = new Object();
+    private final Runnable requestFlush;
     private final ArrayDeque<String> shown = new ArrayDeque<>();
-    private final ArrayDeque<String> waiting = new ArrayDeque<>();
-    private final Thread writer =
-            Thread.ofPlatform().name("journal").daemon().unstarted(this::writeAll);
-    private long number;
-    private long lost;
-    private boolean closing;
+    private final Queue<String> waiting = new ArrayBlockingQueue<>(WAITING_LIMIT);
+    private final AtomicLong number = new AtomicLong();
+    private final AtomicLong lost = new AtomicLong();
+    private boolean warned;
 
-    /// @param directory the agent's own, beside the data directory.
-    public Journal(Path directory) {
-        this(directory, new JournalFile(directory, FILE_LIMIT_BYTES));
+    /// @param directory the agent's state directory.
+    /// @param requestFlush makes another thread call [#flush].
+    public Journal(Path directory, Runnable requestFlush) {
+        this(directory, new JournalFile(directory, FILE_LIMIT_BYTES), requestFlush);
     }
 
-    Journal(Path directory, JournalSink sink) {
+    Journal(Path directory, JournalSink sink, Runnable requestFlush) {
         this.directory = directory;
         this.sink = sink;
+        this.requestFlush = requestFlush;
     }
 
-    /// Reads what an earlier life has left, and begins to write. A journal that cannot be read is
-    /// no reason not to run a database.
+    /// Reads the entries of earlier runs of the agent. An unreadable file is treated as empty.
     public void open() {
         try {
             for (String line : JournalFile.latest(directory, SHOWN)) {
-                JsonNode json = parsed(line);
-                if (json != null) {
-                    shown.add(line);
-                    number = Math.max(number, json.path("seq").asLong());
+                JsonNode json = ApiJson.parse(line);
+                if (json.isObject()) {
+                    show(line);
+                    number.accumulateAndGet(json.path("seq").asLong(), Math::max);
                 }
             }
         } catch (NoSuchFileException _) {
-            // The first life of this agent.
+            // This is the first run of the agent.
         } catch (IOException unreadable) {
             LOG.warn("cannot read the journal in {}: {}", directory, FileFailure.text(unreadable));
         }
-        writer.start();
     }
 
-    /// Whether the last agent has not come to note its end. To be asked before anything is added.
+    /// Whether the previous run of the agent did not record its exit. Call it before [#add].
     public boolean isBrokenOff() {
-        List<String> last = latest(1);
-        JsonNode line = last.isEmpty() ? null : parsed(last.getFirst());
-        return line != null && !line.path("what").asText().equals("ended");
+        return latest(1).stream()
+                .anyMatch(line -> !ApiJson.parse(line).path("what").asText().equals("ended"));
     }
 
-    private static @Nullable JsonNode parsed(String line) {
-        try {
-            return JSON.readTree(line);
-        } catch (JsonProcessingException _) {
-            return null;
-        }
-    }
-
-    /// Never waits for the disk. Any thread.
     public void add(Event event) {
-        synchronized (lock) {
-            String line = event.line(++number);
+        synchronized (shown) {
+            String line = event.line(number.incrementAndGet());
             show(line);
-            if (closing || waiting.size() >= WAITING_LIMIT) {
-                lost++;
-            } else {
-                waiting.add(line);
-                lock.notifyAll();
+            if (!waiting.offer(line)) {
+                lost.incrementAndGet();
             }
         }
+        requestFlush.run();
     }
 
     private void show(String line) {
@@ -107,86 +90,42 @@ public final class Journal implements AutoCloseable {
         shown.add(line);
     }
 
-    /// The newest lines, each a JSON object, the oldest of them first. Touches no disk.
+    /// Returns the newest entries as JSON objects, in chronological order.
     public List<String> latest(int most) {
-        synchronized (lock) {
-            List<String> lines = new ArrayList<>(shown);
-            int wanted = Math.clamp(most, 0, lines.size());
-            return List.copyOf(lines.subList(lines.size() - wanted, lines.size()));
+        synchronized (shown) {
+            return shown.stream().skip(Math.max(0, shown.size() - most)).toList();
         }
     }
 
-    /// Lines that did not reach the file and are not accounted for in it yet.
+    /// The number of dropped entries that the file does not mention yet.
     long lost() {
-        synchronized (lock) {
-            return lost;
-        }
+        return lost.get();
     }
 
-    private void writeAll() {
-        boolean complained = false;
-        while (true) {
-            String line;
-            synchronized (lock) {
-                while (waiting.isEmpty() && !closing) {
-                    try {
-                        lock.wait();
-                    } catch (InterruptedException _) {
-                        return;
-                    }
-                }
-                if (waiting.isEmpty()) {
-                    break;
-                }
-                line = waiting.remove();
-            }
+    /// Writes the queued entries to the file.
+    public synchronized void flush() {
+        for (String line = waiting.poll(); line != null; line = waiting.poll()) {
             try {
                 accountForLost();
                 sink.write(line);
-                complained = false;
+                warned = false;
             } catch (IOException failure) {
-                synchronized (lock) {
-                    lost++;
-                }
-                if (!complained) {
-                    complained = true;
+                lost.incrementAndGet();
+                if (!warned) {
+                    warned = true;
                     LOG.warn("cannot write the journal: {}", FileFailure.text(failure));
                 }
             }
         }
-        sink.close();
     }
 
-    /// In the file, where a reader would take silence for nothing having happened.
+    /// Marks a gap in the file, so that a reader does not conclude that nothing has happened.
     private void accountForLost() throws IOException {
-        String line;
-        long counted;
-        synchronized (lock) {
-            if (lost == 0) {
-                return;
-            }
-            counted = lost;
-            line =
-                    new Event(Instant.now(), Event.Kind.LOST, Map.of("lines", counted))
-                            .line(++number);
-        }
-        sink.write(line);
-        synchronized (lock) {
-            lost -= counted;
-        }
-    }
-
-    /// Writes what waits, if the disk lets it.
-    @Override
-    public void close() {
-        synchronized (lock) {
-            closing = true;
-            lock.notifyAll();
-        }
-        try {
-            writer.join(LAST_WRITE);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        long count = lost.get();
+        if (count > 0) {
+            Event gap = new Event(Instant.now(), Event.Kind.LOST, Map.of("lines", count));
+            sink.write(gap.line(number.incrementAndGet()));
+            lost.addAndGet(-count);
         }
     }
 }

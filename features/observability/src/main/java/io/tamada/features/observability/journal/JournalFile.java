@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `journal.jsonl` in the agent's own directory beside the data. When the next line would pass the
-/// limit, the file becomes `journal.1.jsonl` in the place of the one before: both together stay
-/// within twice the limit.
-public final class JournalFile implements JournalSink {
+/// The file `journal.jsonl` in the agent's state directory. When the next line would exceed the
+/// limit, the file replaces `journal.1.jsonl`, so that both together stay within twice the limit.
+/// Writes are not buffered, so the file need not be closed before the agent exits.
+public final class JournalFile implements JournalSink, AutoCloseable {
 
     private static final String NAME = "journal.jsonl";
     private static final String OLD_NAME = "journal.1.jsonl";
@@ -33,8 +33,7 @@ public final class JournalFile implements JournalSink {
         this.limitBytes = limitBytes;
     }
 
-    /// The newest lines of both files, the oldest of them first. A line that was cut off is left
-    /// out.
+    /// Returns the newest lines of both files in chronological order, without truncated lines.
     ///
     /// @throws NoSuchFileException when there is no journal.
     public static List<String> latest(Path directory, int most) throws IOException {
@@ -52,7 +51,7 @@ public final class JournalFile implements JournalSink {
         return List.copyOf(lines.subList(Math.max(0, lines.size() - most), lines.size()));
     }
 
-    /// Bytes that are no UTF-8, after a disk has lost a part, must not hide the rest.
+    /// Invalid UTF-8 in a damaged file must not hide the other lines.
     private static List<String> lines(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
     }
@@ -70,7 +69,7 @@ public final class JournalFile implements JournalSink {
             to.write(bytes);
             size += bytes.length;
         } catch (IOException failure) {
-            // Perhaps with a part of the line in it: opening it again ends that line.
+            // The file may now end in a partial line, which the next call of open terminates.
             close();
             throw failure;
         }

@@ -2,11 +2,8 @@ package io.tamada.features.observability.journal;
 
 import java.io.IOException;
 
-/// Where lines of the journal go; called by one thread, which it may hold.
-interface JournalSink extends AutoCloseable {
+/// The destination of the journal's lines. A call may block.
+interface JournalSink {
 
     void write(String line) throws IOException;
-
-    @Override
-    void close();
 }

@@ -1,6 +1,7 @@
 package io.tamada.features.observability.journal;
 
-import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
@@ -13,22 +14,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what is new in each snapshot of the loop. A turn that repeats the one before, or differs
-/// from it in figures only, gives nothing; and what comes and goes by turns is written down a few
-/// times a minute at most.
+/// Derives journal entries from the differences between consecutive snapshots. A decision that
+/// differs from the previous one only in its numbers yields no entry, and a recurring entry is
+/// limited to a few repetitions per minute.
 public final class SnapshotEvents {
 
-    /// Positions, seconds and counts, which move all the time.
+    /// Matches WAL positions, durations and counts, which change constantly.
     private static final Pattern FIGURES = Pattern.compile("[0-9A-F]+/[0-9A-F]+|[0-9]+");
 
     private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final int MOST_IN_WINDOW = 5;
     private static final int KINDS_REMEMBERED = 64;
 
-    /// How often the same line came since the window began.
+    /// How often the same entry has occurred in the current window.
     private record Frequency(Instant since, int times) {}
 
     private final Map<String, Frequency> frequencies =
@@ -40,55 +42,65 @@ public final class SnapshotEvents {
                     return size() > KINDS_REMEMBERED;
                 }
             };
-    private String lastDecision = "";
-    private @Nullable RuleId lastRule;
-    private volatile @Nullable Instant ruleSince;
-    private @Nullable Operation lastOperation;
-    private @Nullable MemberName lastLeader;
-    private boolean leaderSeen;
+    private @Nullable Snapshot previous;
+    private Set<Cause> symptoms = Set.of();
+    private volatile @Nullable RuleStart ruleStart;
 
-    /// Since when the rule is in force; null before the first turn. Any thread.
-    public @Nullable Instant ruleSince() {
-        return ruleSince;
+    private record RuleStart(RuleId rule, Instant at) {}
+
+    /// Returns when the rule took effect, or null if it is not the rule of the last snapshot. Any
+    /// thread may call this method.
+    public @Nullable Instant since(RuleId rule) {
+        RuleStart start = ruleStart;
+        return start != null && start.rule() == rule ? start.at() : null;
     }
 
-    /// @param at when the snapshot was taken, by the wall clock.
+    /// @param at the time of the snapshot by the wall clock.
     public List<Event> news(Snapshot snapshot, Instant at) {
         List<Event> events = new ArrayList<>();
+        causes(snapshot, at, events);
         leader(snapshot, at, events);
         operation(snapshot, at, events);
         decision(snapshot, at, events);
+        previous = snapshot;
         return events;
     }
 
+    private void causes(Snapshot snapshot, Instant at, List<Event> events) {
+        var found = Symptoms.of(Objects.requireNonNullElse(previous, snapshot), snapshot);
+        found.forEach(
+                (cause, detail) -> {
+                    if (!symptoms.contains(cause)) {
+                        events.add(cause.event(detail, at));
+                    }
+                });
+        symptoms = found.keySet();
+    }
+
     private void leader(Snapshot snapshot, Instant at, List<Event> events) {
-        if (snapshot.view() == null) {
-            return;
-        }
-        LeaderKey key = snapshot.view().leader();
-        MemberName leader = key == null ? null : key.name();
-        if (leaderSeen && Objects.equals(leader, lastLeader)) {
+        ClusterView before = previous == null ? null : previous.view();
+        ClusterView view = snapshot.view();
+        String leader = leaderIn(view);
+        String former = leaderIn(before);
+        if (view == null || (before != null && Objects.equals(leader, former))) {
             return;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         if (leader != null) {
-            fields.put("leader", leader.value());
+            fields.put("leader", leader);
         }
-        if (lastLeader != null) {
-            fields.put("before", lastLeader.value());
+        if (former != null) {
+            fields.put("before", former);
         }
-        fields.put("timeline", snapshot.view().history().current().id());
+        fields.put("timeline", view.history().current().id());
         events.add(new Event(at, Event.Kind.LEADER, fields));
-        leaderSeen = true;
-        lastLeader = leader;
     }
 
     private void operation(Snapshot snapshot, Instant at, List<Event> events) {
         Operation operation = snapshot.postgres().operation();
-        if (operation.equals(lastOperation)) {
+        if (previous != null && operation.equals(previous.postgres().operation())) {
             return;
         }
-        lastOperation = operation;
         Map<String, Object> fields = new LinkedHashMap<>();
         switch (operation) {
             case Operation.Succeeded(Operation.Kind kind, _) -> {
@@ -113,16 +125,12 @@ public final class SnapshotEvents {
     private void decision(Snapshot snapshot, Instant at, List<Event> events) {
         RuleId rule = snapshot.decision().rule();
         String because = snapshot.decision().because();
-        if (rule != lastRule) {
-            lastRule = rule;
-            ruleSince = at;
+        if (since(rule) == null) {
+            ruleStart = new RuleStart(rule, at);
         }
-        String decision = rule.code() + " " + FIGURES.matcher(because).replaceAll("#");
-        if (decision.equals(lastDecision)) {
-            return;
-        }
-        lastDecision = decision;
-        if (!isRare(decision, at)) {
+        String decision = withoutFigures(snapshot);
+        if ((previous != null && decision.equals(withoutFigures(previous)))
+                || !isRare(decision, at)) {
             return;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -134,19 +142,23 @@ public final class SnapshotEvents {
         if (snapshot.postgres().status() != null) {
             fields.put("timeline", snapshot.postgres().status().timeline().id());
         }
-        String leader = leaderOf(snapshot);
+        String leader =
+                snapshot.lease() instanceof LeaderLease.HeldByOther(MemberName other)
+                        ? other.value()
+                        : leaderIn(snapshot.view());
         if (leader != null) {
             fields.put("leader", leader);
         }
         events.add(new Event(at, Event.Kind.DECISION, fields));
     }
 
-    private static @Nullable String leaderOf(Snapshot snapshot) {
-        if (snapshot.lease() instanceof LeaderLease.HeldByOther(MemberName other)) {
-            return other.value();
-        }
-        LeaderKey key = snapshot.view() == null ? null : snapshot.view().leader();
-        return key == null ? null : key.name().value();
+    private static String withoutFigures(Snapshot snapshot) {
+        Decision decision = snapshot.decision();
+        return decision.rule().code() + " " + FIGURES.matcher(decision.because()).replaceAll("#");
+    }
+
+    private static @Nullable String leaderIn(@Nullable ClusterView view) {
+        return view == null || view.leader() == null ? null : view.leader().name().value();
     }
 
     private boolean isRare(String line, Instant at) {
@@ -159,7 +171,7 @@ public final class SnapshotEvents {
         return seen.times() < MOST_IN_WINDOW;
     }
 
-    public static String word(Enum<?> constant) {
+    static String word(Enum<?> constant) {
         return constant.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
     }
 }

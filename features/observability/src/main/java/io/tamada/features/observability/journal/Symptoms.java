@@ -11,12 +11,12 @@ import io.tamada.core.time.Monotonic;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// The causes that a turn of the loop shows by itself.
+/// Finds the problems that two consecutive snapshots show without a further check.
 final class Symptoms {
 
     private Symptoms() {}
 
-    /// @return the details of each.
+    /// Returns the problems that are present in the later snapshot, each with its details.
     static Map<Cause, String> of(Snapshot before, Snapshot turn) {
         Map<Cause, String> found = new EnumMap<>(Cause.class);
         LocalPostgres postgres = turn.postgres();
@@ -61,7 +61,7 @@ final class Symptoms {
         return found;
     }
 
-    /// A server that deadman or guard have ended is an effect, not a cause.
+    /// A server that was fenced is the effect of a problem, and not its cause.
     private static boolean wasFenced(Snapshot before, Snapshot turn) {
         return switch (before.lease()) {
             case LeaderLease.Held(Monotonic until) ->

@@ -7,17 +7,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Caches the result of a query that may block. The query runs in the background, only while
 /// somebody reads its result, and no more often for ten readers than for one.
 final class BackgroundPoll<T> {
-
-    private static final Logger LOG = LoggerFactory.getLogger(BackgroundPoll.class);
-
-    static final Executor NEW_THREAD =
-            task -> Thread.ofPlatform().name("overview").daemon().start(task);
 
     private record Result<T>(Monotonic at, @Nullable T value) {}
 
@@ -52,11 +45,9 @@ final class BackgroundPoll<T> {
         T value = null;
         try {
             value = query.get();
-        } catch (RuntimeException failure) {
-            // An uncaught exception would terminate the agent.
-            LOG.debug("a query for the dashboard has failed", failure);
+        } finally {
+            last = new Result<>(clock.now(), value);
+            running.set(false);
         }
-        last = new Result<>(clock.now(), value);
-        running.set(false);
     }
 }

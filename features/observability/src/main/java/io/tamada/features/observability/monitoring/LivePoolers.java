@@ -1,12 +1,12 @@
 package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
+import io.tamada.features.observability.monitoring.ClusterOverview.PoolerOverview;
 import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.api.ApiJson;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,32 +28,34 @@ final class LivePoolers {
     }
 
     /// Members that run Patroni have no poolers, and are not asked.
-    void write(ArrayNode rows, List<Member> members) {
+    List<PoolerOverview> list(List<Member> members) {
         List<Member> asked = members.stream().filter(Member::isTamada).toList();
+        List<PoolerOverview> poolers = new ArrayList<>();
         for (var kind : live.entrySet()) {
-            for (var answer : new TreeMap<>(kind.getValue().latest(asked)).entrySet()) {
-                ObjectNode row = rows.addObject();
-                row.put("member", answer.getKey()).put("access", kind.getKey());
-                describe(row, answer.getValue());
-            }
+            new TreeMap<>(kind.getValue().latest(asked))
+                    .forEach((name, answer) -> poolers.add(describe(name, kind.getKey(), answer)));
         }
+        return poolers;
     }
 
-    private static void describe(ObjectNode row, WebQuestions.Outcome answer) {
+    private static PoolerOverview describe(
+            String member, String access, WebQuestions.Outcome answer) {
         JsonNode status =
                 answer instanceof WebQuestions.Outcome.Said(_, String body)
-                        ? Body.parse(body)
+                        ? ApiJson.parse(body)
                         : null;
         if (status == null || !STATES.contains(status.path("state").asText())) {
-            row.put("state", "unknown");
-            return;
+            return new PoolerOverview(member, access, "unknown", null, null, null, null);
         }
         long waiting = sum(status, "pools_client_waiting");
-        row.put("state", status.path("state").asText())
-                .put("target", status.path("target").asText(""))
-                .put("trouble", status.path("trouble").asText(""))
-                .put("clients", sum(status, "pools_client_active") + waiting)
-                .put("waiting", waiting);
+        return new PoolerOverview(
+                member,
+                access,
+                status.path("state").asText(),
+                status.path("target").asText(""),
+                status.path("trouble").asText(""),
+                sum(status, "pools_client_active") + waiting,
+                waiting);
     }
 
     private static long sum(JsonNode status, String statistic) {

@@ -3,9 +3,8 @@ package io.tamada.features.observability.monitoring;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.Webhook;
 import io.tamada.core.cluster.ClusterView;
@@ -28,20 +27,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every counter is exported before its first event, because `increase()` in Prometheus cannot see
 /// the event with which a series begins.
-final class Meters {
+public final class Meters {
 
-    private final PrometheusMeterRegistry registry =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final MeterRegistry registry;
     private final Supplier<AgentSettings> settings;
     private final EventKeeper events;
     private volatile Snapshot last;
 
-    Meters(Supplier<AgentSettings> settings, EventKeeper events, Snapshot first) {
+    public Meters(
+            MeterRegistry registry,
+            Supplier<AgentSettings> settings,
+            EventKeeper events,
+            Snapshot first) {
+        this.registry = registry;
         this.settings = settings;
         this.events = events;
         this.last = first;
-        registry.config()
-                .commonTags("scope", settings.get().scope(), "name", settings.get().name().value());
         FunctionCounter.builder(
                         "tamada.events.unrecorded",
                         events.dropped(),
@@ -109,7 +110,7 @@ final class Meters {
                 .register(registry);
     }
 
-    void observed(Snapshot turn) {
+    public void observed(Snapshot turn) {
         if (turn.decision().rule() != last.decision().rule()) {
             decisions(turn.decision().rule()).increment();
         }
@@ -124,7 +125,7 @@ final class Meters {
         last = turn;
     }
 
-    void delivered(String webhook, boolean succeeded) {
+    public void delivered(String webhook, boolean succeeded) {
         deliveries(webhook, succeeded).increment();
     }
 
@@ -162,7 +163,7 @@ final class Meters {
         return Counter.builder(name).description(help).tags(tags).register(registry);
     }
 
-    String scrape() {
+    public void refresh() {
         if (events.hasRead() && registry.find("tamada.events").meter() == null) {
             for (EventKind kind : EventKind.values()) {
                 FunctionCounter.builder(
@@ -175,7 +176,6 @@ final class Meters {
             }
         }
         settings.get().tamada().webhooks().forEach(this::registerWebhookCounters);
-        return registry.scrape();
     }
 
     /// Called at each scrape, because a reload can add a webhook.

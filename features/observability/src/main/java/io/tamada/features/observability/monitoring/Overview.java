@@ -1,9 +1,8 @@
 package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.failover.LeaderChange;
@@ -11,26 +10,29 @@ import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.follow.SourceChoice;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
-import io.tamada.features.observability.events.EventLog;
+import io.tamada.features.observability.monitoring.ClusterOverview.HealthGrade;
+import io.tamada.features.observability.monitoring.ClusterOverview.HealthSummary;
+import io.tamada.features.observability.monitoring.ClusterOverview.LeaderChangeProgress;
+import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
 import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.api.ApiJson;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Adds to `/cluster` what the dashboard and `tamada watch` show. Roles come from one revision of
-/// etcd, so there are never two leaders; the members' own answers add only how they are.
+/// Assesses the health of each member, of etcd and of the whole cluster. The roles come from one
+/// revision of etcd, so there are never two leaders. The members' own responses only add their
+/// condition.
 final class Overview {
-
-    private record State(String health, String sentence) {}
 
     private final Snapshot turn;
     private final ClusterView view;
-    private final EventLog log;
     private final Map<String, WebQuestions.Outcome> live;
     private final LeaderChangeDetector detector;
     private final @Nullable LeaderChange change;
@@ -43,7 +45,6 @@ final class Overview {
     ///     reconnecting.
     Overview(
             Snapshot turn,
-            EventLog log,
             Map<String, WebQuestions.Outcome> live,
             LeaderChange.Evidence evidence,
             @Nullable EtcdHealth etcd,
@@ -51,7 +52,6 @@ final class Overview {
         this.primaryIsNew = primaryIsNew;
         this.turn = turn;
         this.view = Objects.requireNonNull(turn.view());
-        this.log = log;
         this.live = live;
         this.detector = new LeaderChangeDetector(view, evidence);
         this.change = turn.storeFailure() == null ? detector.detect() : null;
@@ -79,87 +79,68 @@ final class Overview {
     }
 
     private static JsonNode ownPart(String status) {
-        return Objects.requireNonNullElseGet(Body.parse(status), Body::empty).path("tamada");
+        return ApiJson.parse(status).path("tamada");
     }
 
-    void addTo(ObjectNode cluster) {
-        Map<String, ObjectNode> rows = new TreeMap<>();
-        cluster.path("members")
-                .forEach(row -> rows.put(row.path("name").asText(), (ObjectNode) row));
-        log.told()
-                .members()
-                .keySet()
-                .forEach(
-                        name ->
-                                rows.putIfAbsent(
-                                        name,
-                                        Body.empty()
-                                                .put("name", name)
-                                                .put("role", "absent")
-                                                .put("state", "gone")));
-        rows.forEach(this::describe);
-        cluster.putArray("members").addAll(rows.values());
-        cluster.put("revision", view.revision())
-                .put("ttl", turn.timing().ttl().toSeconds())
-                .put("last_event", log.last());
-        LeaderKey leader = view.leader();
-        if (leader != null) {
-            cluster.put("leader", leader.name().value());
-        }
-        if (change != null) {
-            ObjectNode json = cluster.putObject("leader_change");
-            json.put("kind", change.kind().label()).put("phase", change.phase().label());
-            change.candidates().forEach(json.putArray("candidates")::add);
-        }
-        State store = etcdState(cluster);
-        cluster.putObject("etcd_state")
-                .put("health", store.health())
-                .put("sentence", store.sentence());
-        State state = state(rows);
-        if (state.health().equals("good") && store.health().equals("warning")) {
-            state = new State("warning", state.sentence() + " " + store.sentence());
-        }
-        cluster.put("health", state.health()).put("sentence", state.sentence());
+    @Nullable LeaderChangeProgress leaderChange() {
+        return change == null
+                ? null
+                : new LeaderChangeProgress(
+                        change.kind().label(), change.phase().label(), change.candidates());
     }
 
-    private void describe(String name, ObjectNode row) {
+    /// @param listed the members in the document `/cluster`.
+    /// @param known the names of all members that the events mention, including absent ones.
+    List<MemberOverview> members(JsonNode listed, Set<String> known) {
+        Map<String, JsonNode> rows = new TreeMap<>();
+        known.forEach(name -> rows.put(name, MissingNode.getInstance()));
+        listed.forEach(row -> rows.put(row.path("name").asText(), row));
+        return rows.entrySet().stream().map(row -> describe(row.getKey(), row.getValue())).toList();
+    }
+
+    private MemberOverview describe(String name, JsonNode row) {
         Member member = view.member(name);
         String waiting = member == null ? null : whyWaiting(member);
         String trouble = waiting == null ? MemberHealth.trouble(view, member) : null;
-        switch (member == null ? null : live.get(name)) {
-            case WebQuestions.Outcome.Nothing(String reason) -> {
-                trouble = "its agent does not answer (" + reason + ")";
-                row.put("state", "no answer");
-            }
-            case WebQuestions.Outcome.Said(_, String body) -> {
-                JsonNode own = ownPart(body);
-                row.put("guard", own.at("/guard/state").asText())
-                        .put("watchdog", own.at("/watchdog/state").asText())
-                        .put("doing", own.at("/rule/sentence").asText());
-            }
-            case null -> {}
+        String state = row.path("state").asText("gone");
+        WebQuestions.Outcome answer = member == null ? null : live.get(name);
+        if (answer instanceof WebQuestions.Outcome.Nothing(String reason)) {
+            trouble = "its agent does not answer (" + reason + ")";
+            state = "no answer";
         }
+        JsonNode own =
+                answer instanceof WebQuestions.Outcome.Said(_, String body) ? ownPart(body) : null;
         Member leader = view.leaderMember();
-        boolean standby = member != null && !member.equals(leader);
-        String whyNot = member != null && standby ? detector.whyIneligible(member) : null;
-        row.put("candidate", standby && trouble == null && whyNot == null);
-        if (trouble != null) {
-            row.put("trouble", trouble);
-        } else if (waiting != null) {
-            row.put("waiting", waiting);
-        }
-        if (trouble == null && whyNot != null && !row.has("why_not")) {
-            row.put("why_not", whyNot);
-        }
-        if (member != null && leader != null && standby) {
-            row.put(
-                    "upstream",
-                    SourceChoice.ofReplication(
-                                    member.name(), member.tags().replicateFrom(), view, leader)
-                            .name()
-                            .value());
-            row.put("lag_bytes", MemberHealth.lagBytes(view, member));
-        }
+        Member standby = member == null || member.equals(leader) ? null : member;
+        String whyNot = standby == null || trouble != null ? null : detector.whyIneligible(standby);
+        return new MemberOverview(
+                name,
+                row.path("role").asText("absent"),
+                state,
+                own == null ? null : own.at("/guard/state").asText(),
+                own == null ? null : own.at("/watchdog/state").asText(),
+                own == null ? null : own.at("/rule/sentence").asText(),
+                standby != null && trouble == null && whyNot == null,
+                trouble,
+                trouble == null ? waiting : null,
+                member == null || member.whyNot() == null ? whyNot : member.whyNot(),
+                standby == null || leader == null ? null : upstream(standby, leader),
+                standby == null || leader == null ? null : MemberHealth.lagBytes(view, standby),
+                fieldsExcept(row, "name", "role", "state", "why_not"));
+    }
+
+    static Map<String, JsonNode> fieldsExcept(JsonNode object, String... names) {
+        Map<String, JsonNode> fields = new LinkedHashMap<>();
+        object.forEachEntry(fields::put);
+        fields.keySet().removeAll(Set.of(names));
+        return fields;
+    }
+
+    private String upstream(Member standby, Member leader) {
+        return SourceChoice.ofReplication(
+                        standby.name(), standby.tags().replicateFrom(), view, leader)
+                .name()
+                .value();
     }
 
     /// Explains a member that is stopped or not streaming through no fault of its own; else null.
@@ -189,58 +170,71 @@ final class Overview {
         return leaderAnswer() == null && detector.suspectsLeader();
     }
 
-    private State etcdState(JsonNode cluster) {
+    /// @param nodeNames the names of nodes, by the names of their etcd members.
+    HealthSummary etcdHealth(Map<String, String> nodeNames) {
         if (turn.storeFailure() != null) {
-            return new State("critical", turn.storeFailure());
+            return new HealthSummary(HealthGrade.CRITICAL, turn.storeFailure());
         }
         if (etcd == null) {
-            return new State("info", "etcd answers; its members are being checked.");
+            return new HealthSummary(
+                    HealthGrade.INFO, "etcd answers; its members are being checked.");
         }
-        Map<String, String> names = new TreeMap<>();
-        cluster.at("/membership/nodes")
-                .forEach(node -> names.put(node.path("id").asText(), node.path("name").asText()));
-        return new State(
-                etcd.isDegraded() ? "warning" : "good",
-                etcd.sentence(id -> names.getOrDefault(id, id)));
+        return new HealthSummary(
+                etcd.isDegraded() ? HealthGrade.WARNING : HealthGrade.GOOD,
+                etcd.sentence(id -> nodeNames.getOrDefault(id, id)));
     }
 
-    private State state(Map<String, ObjectNode> rows) {
+    HealthSummary clusterHealth(List<MemberOverview> members, HealthSummary etcdHealth) {
+        HealthSummary health = memberHealth(members);
+        return health.health() == HealthGrade.GOOD && etcdHealth.health() == HealthGrade.WARNING
+                ? new HealthSummary(
+                        HealthGrade.WARNING, health.sentence() + " " + etcdHealth.sentence())
+                : health;
+    }
+
+    private HealthSummary memberHealth(List<MemberOverview> rows) {
         if (turn.storeFailure() != null) {
-            return new State(
-                    "critical",
+            return new HealthSummary(
+                    HealthGrade.CRITICAL,
                     "etcd does not answer this agent, so this view may be old."
                             + (turn.failsafeActive()
                                     ? " The leader goes on in failsafe mode."
                                     : ""));
         }
         if (change != null) {
-            return new State(change.isOutage() ? "critical" : "warning", change.sentence());
+            return new HealthSummary(
+                    change.isOutage() ? HealthGrade.CRITICAL : HealthGrade.WARNING,
+                    change.sentence());
         }
         if (view.leader() == null) {
-            return new State("critical", withoutLeader());
+            return new HealthSummary(HealthGrade.CRITICAL, withoutLeader());
         }
         String leader = view.leader().name().value();
-        JsonNode trouble = rows.getOrDefault(leader, Body.empty()).path("trouble");
-        if (trouble.isTextual()) {
-            return new State(
-                    "critical",
-                    "%s holds the lease, but %s. %s"
-                            .formatted(leader, trouble.asText(), outlook()));
+        String trouble =
+                rows.stream()
+                        .filter(row -> row.name().equals(leader))
+                        .findFirst()
+                        .map(MemberOverview::trouble)
+                        .orElse(null);
+        if (trouble != null) {
+            return new HealthSummary(
+                    HealthGrade.CRITICAL,
+                    "%s holds the lease, but %s. %s".formatted(leader, trouble, outlook()));
         }
         if (leaderIsInDoubt()) {
-            return new State(
-                    "warning",
+            return new HealthSummary(
+                    HealthGrade.WARNING,
                     "%s holds the lease, but may have failed. %s".formatted(leader, outlook()));
         }
         if (turn.config().pause()) {
-            return new State(
-                    "warning",
+            return new HealthSummary(
+                    HealthGrade.WARNING,
                     leader + " leads; the cluster is paused, so nobody would take over.");
         }
-        String ready = names(rows, row -> row.path("candidate").asBoolean());
-        String unwell = names(rows, row -> row.has("trouble"));
-        return new State(
-                ready.isEmpty() || !unwell.isEmpty() ? "warning" : "good",
+        String ready = names(rows, MemberOverview::candidate);
+        String unwell = names(rows, row -> row.trouble() != null);
+        return new HealthSummary(
+                ready.isEmpty() || !unwell.isEmpty() ? HealthGrade.WARNING : HealthGrade.GOOD,
                 "%s leads; %s could take over.%s"
                         .formatted(
                                 leader,
@@ -269,10 +263,10 @@ final class Overview {
                         .formatted(LeaderChangeDetector.oneOf(candidates));
     }
 
-    private static String names(Map<String, ObjectNode> rows, Predicate<ObjectNode> which) {
-        return rows.values().stream()
+    private static String names(List<MemberOverview> rows, Predicate<MemberOverview> which) {
+        return rows.stream()
                 .filter(which)
-                .map(row -> row.path("name").asText())
+                .map(MemberOverview::name)
                 .collect(Collectors.joining(", "));
     }
 }

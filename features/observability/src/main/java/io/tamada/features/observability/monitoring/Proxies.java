@@ -1,11 +1,12 @@
 package io.tamada.features.observability.monitoring;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.time.Monotonic;
+import io.tamada.features.observability.monitoring.ClusterOverview.HaproxyReport;
+import io.tamada.features.observability.monitoring.ClusterOverview.ProxyOverview;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ final class Proxies {
 
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
-    /// Behind each slash is the sum of the backend; servers that are down weigh nothing.
+    /// The number after each slash is the sum of the backend. A server that is down has no weight.
     private static final Pattern STATE =
             Pattern.compile("node=([^;]{0,64}); weight=\\d+/(\\d{1,9}); scur=\\d+/(\\d{1,9})");
 
@@ -50,28 +51,28 @@ final class Proxies {
         }
     }
 
-    synchronized void write(ArrayNode list, Monotonic now) {
+    synchronized List<ProxyOverview> list(Monotonic now) {
         removeExpired(now);
-        checks.forEach(
-                (address, seen) -> {
-                    ObjectNode proxy =
-                            list.addObject()
-                                    .put("address", address.getHostAddress())
-                                    .put("age_ms", seen.last().until(now).toMillis())
-                                    .put("checks", seen.count());
-                    if (seen.count() > 1) {
-                        proxy.put(
-                                "interval_ms",
-                                seen.since().until(seen.last()).toMillis() / (seen.count() - 1));
-                    }
-                    Matcher state = STATE.matcher(seen.state());
-                    if (state.find()) {
-                        proxy.putObject("haproxy")
-                                .put("node", state.group(1))
-                                .put("routes", !state.group(2).equals("0"))
-                                .put("sessions", Integer.parseInt(state.group(3)));
-                    }
-                });
+        return checks.entrySet().stream()
+                .map(entry -> describe(entry.getKey(), entry.getValue(), now))
+                .toList();
+    }
+
+    private static ProxyOverview describe(InetAddress address, Checks seen, Monotonic now) {
+        Matcher state = STATE.matcher(seen.state());
+        return new ProxyOverview(
+                address.getHostAddress(),
+                seen.last().until(now).toMillis(),
+                seen.count(),
+                seen.count() > 1
+                        ? seen.since().until(seen.last()).toMillis() / (seen.count() - 1)
+                        : null,
+                state.find()
+                        ? new HaproxyReport(
+                                state.group(1),
+                                !state.group(2).equals("0"),
+                                Integer.parseInt(state.group(3)))
+                        : null);
     }
 
     private void removeExpired(Monotonic now) {

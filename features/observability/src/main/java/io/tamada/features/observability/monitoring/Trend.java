@@ -1,6 +1,5 @@
 package io.tamada.features.observability.monitoring;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.loop.Snapshot;
@@ -9,8 +8,9 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 
-/// The last quarter of an hour, for small charts.
+/// Samples the WAL rate and the largest lag for the dashboard's charts.
 final class Trend {
 
     private static final Duration STEP = Duration.ofSeconds(5);
@@ -48,13 +48,15 @@ final class Trend {
         points.removeIf(point -> point.at().plus(KEPT).isBefore(at));
     }
 
-    /// Rows of seconds ago, bytes of WAL a second, and the largest lag in bytes.
-    synchronized void write(ArrayNode rows, Monotonic now) {
-        points.forEach(
-                point ->
-                        rows.addArray()
-                                .add(point.at().until(now).toSeconds())
-                                .add(point.bytesPerSecond())
-                                .add(point.lagBytes()));
+    /// Returns the samples in the form of [ClusterOverview#trend].
+    synchronized List<List<Long>> samples(Monotonic now) {
+        return points.stream()
+                .map(
+                        point ->
+                                List.of(
+                                        point.at().until(now).toSeconds(),
+                                        point.bytesPerSecond(),
+                                        point.lagBytes()))
+                .toList();
     }
 }

@@ -4,74 +4,59 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberName;
+import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.Snapshots;
-import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ConfigNotesTest {
 
-    private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
     private static final LeaderLease HELD = new LeaderLease.Held(Snapshots.AT);
     private static final LeaderLease OTHERS = new LeaderLease.HeldByOther(new MemberName("b"));
 
-    private static final class CountingStore implements ConfigNotes.Store {
-        private int asked;
-        private boolean silent;
+    private final ClusterScene clock = new ClusterScene();
+    private int attempts;
+    private boolean unreachable;
+    private final ConfigNotes notes =
+            new ConfigNotes(
+                    _ -> {
+                        attempts++;
+                        return !unreachable;
+                    },
+                    clock);
 
-        @Override
-        public synchronized boolean note(Instant at, Duration timeout) {
-            asked++;
-            notifyAll();
-            return !silent;
-        }
-
-        synchronized void await(int wanted) throws InterruptedException {
-            while (asked < wanted) {
-                wait();
-            }
-        }
-
-        synchronized int asked() {
-            return asked;
-        }
-    }
-
-    private final CountingStore store = new CountingStore();
-
-    @Test
-    void theLeaderLooksWhenTheConfigurationIsAnotherOneAndOtherwiseNot() throws Exception {
-        try (ConfigNotes notes = new ConfigNotes(store).start()) {
-            notes.observed(Snapshots.configured("{\"ttl\":30}", HELD), NOON);
-            store.await(1);
-            notes.observed(Snapshots.configured("{\"ttl\":30}", HELD), NOON);
-            notes.observed(Snapshots.configured("{\"ttl\":20}", HELD), NOON);
-            store.await(2);
-        }
-        assertThat(store.asked()).isEqualTo(2);
+    private boolean cycle(int ttl, LeaderLease lease) {
+        notes.observed(Snapshots.configured("{\"ttl\":" + ttl + "}", lease), Instant.EPOCH);
+        return notes.flush();
     }
 
     @Test
-    void whoDoesNotLeadLeavesItToTheLeaderAndLooksWhenItLeads() throws Exception {
-        try (ConfigNotes notes = new ConfigNotes(store).start()) {
-            notes.observed(Snapshots.configured("{\"ttl\":30}", HELD), NOON);
-            store.await(1);
-            notes.observed(Snapshots.configured("{\"ttl\":20}", OTHERS), NOON);
-            notes.observed(Snapshots.configured("{\"ttl\":10}", OTHERS), NOON);
-            assertThat(store.asked()).isEqualTo(1);
-            notes.observed(Snapshots.configured("{\"ttl\":10}", HELD), NOON);
-            store.await(2);
-        }
+    void theLeaderUpdatesTheHistoryOnlyWhenTheConfigurationChanges() {
+        cycle(30, HELD);
+        cycle(30, HELD);
+        assertThat(attempts).isEqualTo(1);
+        cycle(20, HELD);
+        assertThat(attempts).isEqualTo(2);
     }
 
     @Test
-    void aStoreThatDoesNotAnswerIsAskedAgain() throws Exception {
-        store.silent = true;
-        try (ConfigNotes notes = new ConfigNotes(store).start()) {
-            notes.observed(Snapshots.configured("{\"ttl\":30}", HELD), NOON);
-            store.await(2);
-        }
+    void aStandbyUpdatesTheHistoryOnlyOnceItIsTheLeader() {
+        cycle(30, HELD);
+        cycle(20, OTHERS);
+        cycle(10, OTHERS);
+        assertThat(attempts).isEqualTo(1);
+        cycle(10, HELD);
+        assertThat(attempts).isEqualTo(2);
+    }
+
+    @Test
+    void aFailedWriteIsRetriedUntilTheTimeout() {
+        unreachable = true;
+        assertThat(cycle(30, HELD)).isFalse();
+        assertThat(cycle(30, HELD)).isFalse();
+        clock.pass(PendingWrites.RETRY_TIMEOUT.toSeconds());
+        assertThat(cycle(30, HELD)).isTrue();
+        assertThat(cycle(30, HELD)).isTrue();
+        assertThat(attempts).isEqualTo(3);
     }
 }

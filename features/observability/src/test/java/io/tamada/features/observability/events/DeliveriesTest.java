@@ -109,6 +109,7 @@ class DeliveriesTest {
                 new Deliveries(
                         dropped,
                         (hook, event) -> WebhookRequest.send(hook, "shop", event, Map.of()),
+                        task -> Thread.ofPlatform().daemon().start(task),
                         attempts::release);
         List<Webhook> hooks = List.of(hook("http://" + address + "/"));
         EventLog log = EventLog.EMPTY.knowing(hooks).plus(List.of(EVENT), Instant.EPOCH);

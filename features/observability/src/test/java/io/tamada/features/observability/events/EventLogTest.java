@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.EventKind;
+import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +37,11 @@ class EventLogTest {
         List<BiConsumer<ObjectNode, String>> damages =
                 List.of(ObjectNode::remove, ObjectNode::putNull, ObjectNode::putArray);
         for (String object : List.of("", "/told", "/events/0", "/events/1")) {
-            List<String> fields = new ArrayList<>(fieldNames(EventCodec.parse(STORED).at(object)));
+            List<String> fields = new ArrayList<>(fieldNames(ApiJson.parse(STORED).at(object)));
             fields.remove("events");
             for (String field : fields) {
                 for (BiConsumer<ObjectNode, String> damage : damages) {
-                    JsonNode json = EventCodec.parse(STORED);
+                    JsonNode json = ApiJson.parse(STORED);
                     damage.accept((ObjectNode) json.at(object), field);
 
                     EventLog log = EventLog.of(json.toString());
@@ -49,7 +50,7 @@ class EventLogTest {
                             .as("%s/%s", object, field)
                             .extracting(ClusterEvent::seq)
                             .containsExactly(7L, 8L);
-                    assertThat(fieldNames(EventCodec.parse(log.json()).at(object)))
+                    assertThat(fieldNames(ApiJson.parse(log.json()).at(object)))
                             .as("earlier releases require every field")
                             .contains(field);
                     assertThat(log.json()).doesNotContain("null");

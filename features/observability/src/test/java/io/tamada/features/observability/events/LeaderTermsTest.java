@@ -10,15 +10,12 @@ import io.tamada.core.port.ClusterStore.WriteOutcome;
 import io.tamada.core.postgres.Operation;
 import io.tamada.dcs.PatroniControlStore.Terms;
 import io.tamada.features.observability.Snapshots;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class LeaderTermsTest {
 
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
@@ -29,18 +26,14 @@ class LeaderTermsTest {
         private Terms terms = new Terms(List.of(), 0);
         private long epoch;
         private boolean silent;
-        private int writes;
 
         @Override
-        public synchronized @Nullable Terms read(Duration timeout) {
+        public @Nullable Terms read() {
             return silent ? null : terms;
         }
 
         @Override
-        public synchronized WriteOutcome write(
-                List<LeaderTerm> next, long seen, long guard, Duration timeout) {
-            writes++;
-            notifyAll();
+        public WriteOutcome write(List<LeaderTerm> next, long seen, long guard) {
             if (silent) {
                 return new WriteOutcome.Unknown("silent");
             }
@@ -51,17 +44,7 @@ class LeaderTermsTest {
             return new WriteOutcome.Done();
         }
 
-        synchronized void awaitWrites(int wanted) throws InterruptedException {
-            while (writes < wanted) {
-                wait();
-            }
-        }
-
-        synchronized int written() {
-            return writes;
-        }
-
-        synchronized List<LeaderTerm> all() {
+        List<LeaderTerm> all() {
             return terms.all();
         }
     }
@@ -70,7 +53,7 @@ class LeaderTermsTest {
     private Instant now = NOON;
 
     private LeaderTerms terms(String self) {
-        return new LeaderTerms(new MemberName(self), store).start();
+        return new LeaderTerms(new MemberName(self), store, () -> Snapshots.AT);
     }
 
     private void turn(LeaderTerms of, @Nullable String leader, LeaderLease lease, RuleId rule) {
@@ -82,22 +65,20 @@ class LeaderTermsTest {
                         "a reason",
                         new Operation.None()),
                 now);
+        boolean _ = of.flush();
         now = now.plusSeconds(10);
     }
 
     @Test
-    void aTermBeginsByTheRuleThatTookTheKeyAndEndsByTheOneThatGaveItUp() throws Exception {
-        try (LeaderTerms a = terms("a")) {
-            turn(a, null, new LeaderLease.Vacant(), RuleId.RACE_WON_BY_RIGHT);
-            store.epoch = 70;
-            turn(a, "a", HELD, RuleId.LEADER_PROMOTES);
-            store.awaitWrites(1);
-            turn(a, "a", HELD, RuleId.LEADER_STEADY);
-            turn(a, "a", HELD, RuleId.LEADER_STORAGE_HANDS_OVER);
-            store.epoch = 0;
-            turn(a, null, new LeaderLease.Vacant(), RuleId.RACE_NOT_OURS);
-            store.awaitWrites(2);
-        }
+    void aTermBeginsByTheRuleThatTookTheKeyAndEndsByTheOneThatGaveItUp() {
+        LeaderTerms a = terms("a");
+        turn(a, null, new LeaderLease.Vacant(), RuleId.RACE_WON_BY_RIGHT);
+        store.epoch = 70;
+        turn(a, "a", HELD, RuleId.LEADER_PROMOTES);
+        turn(a, "a", HELD, RuleId.LEADER_STEADY);
+        turn(a, "a", HELD, RuleId.LEADER_STORAGE_HANDS_OVER);
+        store.epoch = 0;
+        turn(a, null, new LeaderLease.Vacant(), RuleId.RACE_NOT_OURS);
         assertThat(store.all())
                 .containsExactly(
                         new LeaderTerm(
@@ -117,13 +98,13 @@ class LeaderTermsTest {
     }
 
     @Test
-    void anAgentThatEndsSaysWhyAndOneThatLeadsNoMoreWritesNoBeginning() throws Exception {
+    void anAgentThatEndsSaysWhyAndOneThatLeadsNoMoreWritesNoBeginning() {
         store.epoch = 70;
         LeaderTerms a = terms("a");
         turn(a, "a", HELD, RuleId.LEADER_STEADY);
-        store.awaitWrites(1);
         turn(a, "a", HELD, RuleId.LEADER_HANDS_OVER);
-        a.close();
+        a.exiting(now);
+        assertThat(a.flush()).isTrue();
         assertThat(store.all().getFirst().ended()).isNotNull();
         assertThat(a.known()).isEqualTo(store.all());
 
@@ -138,27 +119,22 @@ class LeaderTermsTest {
                         "",
                         new Operation.None()),
                 now);
-        store.awaitWrites(4);
-        b.close();
+        assertThat(b.flush()).isTrue();
         assertThat(store.all()).hasSize(1);
     }
 
     @Test
-    void aTermWhoseServerTheGuardEndedWasOverThenAndForThatReason() throws Exception {
-        try (LeaderTerms a = terms("a")) {
-            store.epoch = 70;
-            turn(a, "a", HELD, RuleId.LEADER_STEADY);
-            store.awaitWrites(1);
-            now = NOON.plusSeconds(60);
-            LeaderLease lost = new LeaderLease.HeldByOther(new MemberName("b"));
-            store.epoch = 80;
-            turn(a, "b", lost, RuleId.DEPOSED_PRIMARY_STOPS);
-            store.awaitWrites(2);
-            // The guard's keeper has come back a moment after the loop has.
-            a.guardStruck(NOON.plusSeconds(25));
-            turn(a, "b", lost, RuleId.FOLLOWING);
-            store.awaitWrites(3);
-        }
+    void aTermWhoseServerTheGuardEndedWasOverThenAndForThatReason() {
+        LeaderTerms a = terms("a");
+        store.epoch = 70;
+        turn(a, "a", HELD, RuleId.LEADER_STEADY);
+        now = NOON.plusSeconds(60);
+        LeaderLease lost = new LeaderLease.HeldByOther(new MemberName("b"));
+        store.epoch = 80;
+        turn(a, "b", lost, RuleId.DEPOSED_PRIMARY_STOPS);
+        // The guard's keeper has come back a moment after the loop has.
+        a.guardStruck(NOON.plusSeconds(25));
+        turn(a, "b", lost, RuleId.FOLLOWING);
         assertThat(store.all().getFirst().ended())
                 .isEqualTo(
                         new LeaderTerm.Turn(
@@ -166,7 +142,7 @@ class LeaderTermsTest {
     }
 
     @Test
-    void aLaterLifeTellsThatTheGuardEndedTheServerOfTheOneBefore() throws Exception {
+    void aLaterLifeTellsThatTheGuardEndedTheServerOfTheOneBefore() {
         store.terms =
                 new Terms(
                         List.of(
@@ -178,12 +154,11 @@ class LeaderTermsTest {
                                         null)),
                         1);
         store.epoch = 80;
-        try (LeaderTerms a = terms("a")) {
-            a.guardStruck(NOON.plusSeconds(25));
-            while (store.written() == 0) {
-                turn(a, "b", new LeaderLease.HeldByOther(new MemberName("b")), RuleId.FOLLOWING);
-                Thread.sleep(10);
-            }
+        LeaderTerms a = terms("a");
+        a.guardStruck(NOON.plusSeconds(25));
+        // The first cycle reads the stored terms.
+        for (int cycle = 0; cycle < 2; cycle++) {
+            turn(a, "b", new LeaderLease.HeldByOther(new MemberName("b")), RuleId.FOLLOWING);
         }
         assertThat(store.all().getFirst().ended())
                 .extracting(ended -> ended == null ? null : ended.rule())
@@ -191,19 +166,30 @@ class LeaderTermsTest {
     }
 
     @Test
-    void aStrikeThatDidNotCostTheKeyEndsNoTerm() throws Exception {
-        try (LeaderTerms a = terms("a")) {
-            store.epoch = 70;
-            turn(a, "a", HELD, RuleId.LEADER_STEADY);
-            store.awaitWrites(1);
-            a.guardStruck(now);
-            turn(a, "a", HELD, RuleId.LEADER_RESTART_IN_PLACE);
-            turn(a, null, new LeaderLease.Vacant(), RuleId.LEADER_STORAGE_HANDS_OVER);
-            store.awaitWrites(2);
-        }
+    void aStrikeThatDidNotCostTheKeyEndsNoTerm() {
+        LeaderTerms a = terms("a");
+        store.epoch = 70;
+        turn(a, "a", HELD, RuleId.LEADER_STEADY);
+        a.guardStruck(now);
+        turn(a, "a", HELD, RuleId.LEADER_RESTART_IN_PLACE);
+        turn(a, null, new LeaderLease.Vacant(), RuleId.LEADER_STORAGE_HANDS_OVER);
         assertThat(store.all().getFirst().ended())
                 .extracting(ended -> ended == null ? null : ended.rule())
                 .isNotEqualTo("guard");
+    }
+
+    @Test
+    void termsAreWrittenInOrderWhenEtcdIsReachableAgain() {
+        LeaderTerms a = terms("a");
+        store.epoch = 70;
+        store.silent = true;
+        turn(a, "a", HELD, RuleId.LEADER_STEADY);
+        turn(a, null, new LeaderLease.Vacant(), RuleId.RACE_NOT_OURS);
+        assertThat(a.flush()).isFalse();
+
+        store.silent = false;
+        assertThat(a.flush()).isTrue();
+        assertThat(store.all()).singleElement().extracting(LeaderTerm::ended).isNotNull();
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,19 +30,19 @@ class IncidentsTest {
 
     private final ClusterScene scene = new ClusterScene();
     private final List<String> noted = new ArrayList<>();
-    private final Incidents incidents =
-            new Incidents(
-                    event ->
-                            noted.add(
-                                    event.fields().get("cause")
-                                            + ": "
-                                            + event.fields().get("what")),
-                    scene,
-                    new WebQuestions());
+    private final SnapshotEvents detector = new SnapshotEvents();
+    private final Incidents incidents = new Incidents(this::note, scene, new WebQuestions());
+
+    private void note(Event event) {
+        if (event.kind() == Event.Kind.CAUSE) {
+            noted.add(event.fields().get("cause") + ": " + event.fields().get("what"));
+        }
+    }
 
     /// Returns the causes that one more cycle of the HA loop adds to the journal.
     private List<String> cycle() {
         noted.clear();
+        detector.news(scene.snapshot(), Instant.EPOCH).forEach(this::note);
         incidents.observed(scene.snapshot());
         return noted.stream().map(line -> line.substring(0, line.indexOf(':'))).toList();
     }

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.journal;
 
-import static io.tamada.features.api.AgentFixtures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.lease.LeaderLease;
@@ -10,28 +9,24 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.platform.http.WebQuestions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests the polling thread. The `ttl` is so short that it polls every 2 ms.
+/// Tests the polling. The `ttl` is so short that the poll interval is 2 ms.
 class IncidentsWatchTest {
 
     private static final LeaseTiming TIMING =
             new LeaseTiming(Duration.ofMillis(10), Duration.ofMillis(1), Duration.ofMillis(1));
 
     private final ClusterScene scene = new ClusterScene();
-    private final List<String> noted = new CopyOnWriteArrayList<>();
+    private final List<String> noted = new ArrayList<>();
     private final AtomicLong clockNanos = new AtomicLong();
-    private final AtomicInteger processChecks = new AtomicInteger();
-    private volatile Duration clockStep = Duration.ZERO;
-    private volatile List<String> stopped = List.of();
-    private volatile List<String> unreachable = List.of();
-    private volatile long term;
-    private volatile boolean probeFails;
+    private Duration clockStep = Duration.ZERO;
+    private List<String> stopped = List.of();
+    private List<String> unreachable = List.of();
+    private long term;
     private final Incidents incidents =
             new Incidents(
                     event ->
@@ -41,29 +36,11 @@ class IncidentsWatchTest {
                                             + event.fields().get("what")),
                     () -> new Monotonic(clockNanos.addAndGet(clockStep.toNanos())),
                     new WebQuestions());
-    private final Thread thread;
-    private int returned;
+    private final Incidents.Probes probes =
+            new Incidents.Probes(() -> stopped, () -> unreachable, () -> term);
 
     IncidentsWatchTest() {
         cycle();
-        thread =
-                incidents.watch(
-                        new Incidents.Probes(
-                                this::stoppedProcesses, () -> unreachable, () -> term));
-    }
-
-    @AfterEach
-    void anInterruptStopsTheThread() throws InterruptedException {
-        thread.interrupt();
-        assertThat(thread.join(Duration.ofSeconds(30))).isTrue();
-    }
-
-    private List<String> stoppedProcesses() {
-        processChecks.incrementAndGet();
-        if (probeFails) {
-            throw new IllegalStateException("the probe has failed");
-        }
-        return stopped;
     }
 
     private void cycle() {
@@ -88,14 +65,13 @@ class IncidentsWatchTest {
                         s.rejoinState()));
     }
 
-    /// Waits until every probe has been polled at least twice, and returns the new journal entries.
+    /// Polls every probe twice, and returns the new journal entries.
     private List<String> poll() throws InterruptedException {
-        int target = processChecks.get() + 3;
-        await("further polls", () -> processChecks.get() >= target);
-        List<String> entries = List.copyOf(noted);
-        int first = returned;
-        returned = entries.size();
-        return entries.subList(first, returned);
+        noted.clear();
+        for (int i = 0; i < 10; i++) {
+            incidents.poll(probes);
+        }
+        return noted;
     }
 
     private void lead() {
@@ -162,14 +138,5 @@ class IncidentsWatchTest {
         assertThat(poll())
                 .isNotEmpty()
                 .allMatch(line -> line.matches("agent_stood_still.* 3000 ms .*"));
-    }
-
-    @Test
-    void theThreadSurvivesAFailingProbe() throws InterruptedException {
-        probeFails = true;
-        assertThat(poll()).isEmpty();
-        stopped = List.of("41");
-        probeFails = false;
-        assertThat(poll()).singleElement().asString().startsWith("process_stopped");
     }
 }

@@ -28,25 +28,27 @@ class JournalTest {
 
     @Test
     void theNextLifeGoesOnWithTheNumbersAndShowsWhatWasBefore() throws Exception {
-        try (Journal first = new Journal(directory)) {
-            first.open();
-            first.add(event("started"));
-        }
+        Journal first = new Journal(directory, () -> {});
+        first.open();
+        assertThat(first.isBrokenOff()).isFalse();
+        first.add(event("started"));
+        first.flush();
         // The machine lost its power in the middle of a line.
         Path file = directory.resolve("journal.jsonl");
         Files.writeString(file, Files.readString(file) + "{\"seq\":2,\"ti");
-        try (Journal second = new Journal(directory)) {
-            second.open();
-            second.add(event("started again"));
-            assertThat(second.latest(10))
-                    .containsExactly(
-                            "{\"seq\":1,\"time\":\"2026-03-01T12:00:00.000Z\",\"kind\":\"agent\","
-                                    + "\"what\":\"started\"}",
-                            "{\"seq\":2,\"time\":\"2026-03-01T12:00:00.000Z\",\"kind\":\"agent\","
-                                    + "\"what\":\"started again\"}");
-            assertThat(second.latest(1)).singleElement().asString().contains("again");
-            assertThat(second.latest(0)).isEmpty();
-        }
+        Journal second = new Journal(directory, () -> {});
+        second.open();
+        assertThat(second.isBrokenOff()).isTrue();
+        second.add(event("started again"));
+        assertThat(second.latest(10))
+                .containsExactly(
+                        "{\"seq\":1,\"time\":\"2026-03-01T12:00:00.000Z\",\"kind\":\"agent\","
+                                + "\"what\":\"started\"}",
+                        "{\"seq\":2,\"time\":\"2026-03-01T12:00:00.000Z\",\"kind\":\"agent\","
+                                + "\"what\":\"started again\"}");
+        assertThat(second.latest(1)).singleElement().asString().contains("again");
+        assertThat(second.latest(0)).isEmpty();
+        second.flush();
         assertThat(JournalFile.latest(directory, 10)).hasSize(2);
         assertThat(Files.getPosixFilePermissions(file)).hasSize(2);
     }
@@ -83,21 +85,18 @@ class JournalTest {
                         }
                         written.add(line);
                     }
-
-                    @Override
-                    public void close() {}
                 };
-        try (Journal journal = new Journal(directory, sink)) {
-            journal.open();
-            journal.add(event("first"));
-            assertThat(hanging.await(20, TimeUnit.SECONDS)).isTrue();
-            for (int i = 0; i < 1_500; i++) {
-                journal.add(event("more"));
-            }
-            assertThat(journal.lost()).isEqualTo(500);
-            assertThat(journal.latest(1_000)).hasSize(Journal.SHOWN);
-            disk.countDown();
+        Journal journal = new Journal(directory, sink, () -> {});
+        journal.add(event("first"));
+        Thread writer = Thread.ofPlatform().start(journal::flush);
+        assertThat(hanging.await(20, TimeUnit.SECONDS)).isTrue();
+        for (int i = 0; i < 1_500; i++) {
+            journal.add(event("more"));
         }
+        assertThat(journal.lost()).isEqualTo(500);
+        assertThat(journal.latest(1_000)).hasSize(Journal.SHOWN);
+        disk.countDown();
+        writer.join();
         // The number of lines lost stands where the first line after them stands.
         assertThat(written).hasSize(1_002);
         assertThat(written.get(1)).contains("\"kind\":\"lost\",\"lines\":500");
@@ -111,15 +110,12 @@ class JournalTest {
                     public void write(String line) throws IOException {
                         throw new IOException("No space left on device");
                     }
-
-                    @Override
-                    public void close() {}
                 };
-        Journal journal = new Journal(directory, sink);
+        Journal journal = new Journal(directory, sink, () -> {});
         journal.open();
         journal.add(event("one"));
         journal.add(event("two"));
-        journal.close();
+        journal.flush();
         assertThat(journal.lost()).isEqualTo(2);
         assertThat(journal.latest(5)).hasSize(2);
     }

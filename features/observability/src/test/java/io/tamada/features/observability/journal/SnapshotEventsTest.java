@@ -52,9 +52,11 @@ class SnapshotEventsTest {
                         "\"leader\":\"a\"");
         assertThat(news("a", RuleId.RACE_NOT_OURS, "b is ahead by 17 at 0/5000F60")).isEmpty();
         assertThat(news("a", RuleId.RACE_NOT_OURS, "c is ahead by 17 at 0/5000F60")).hasSize(1);
-        assertThat(chronicle.ruleSince()).isEqualTo(NOON);
+        assertThat(chronicle.since(RuleId.RACE_NOT_OURS)).isEqualTo(NOON);
         assertThat(news("a", RuleId.STORE_SILENT_STANDBY_GOES_ON, "")).hasSize(1);
-        assertThat(chronicle.ruleSince()).isEqualTo(NOON.plusSeconds(3));
+        assertThat(chronicle.since(RuleId.RACE_NOT_OURS)).isNull();
+        assertThat(chronicle.since(RuleId.STORE_SILENT_STANDBY_GOES_ON))
+                .isEqualTo(NOON.plusSeconds(3));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.features.api.ClusterScene;
 import java.time.Duration;
@@ -38,7 +39,7 @@ class BackgroundPollTest {
                                     throw new IllegalStateException();
                                 }))
                 .isNull();
-        started.remove().run();
+        assertThatThrownBy(started.remove()::run).isInstanceOf(IllegalStateException.class);
         clock.pass(1);
         assertThat(poll.latest(() -> "next")).isNull();
         started.remove().run();

@@ -2,12 +2,12 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,11 +46,13 @@ class LivePoolersTest {
                 ClusterScene.standby("b")
                         .withApiUrl("http://127.0.0.1:" + api.getAddress().getPort() + "/patroni");
         Member patroni = ClusterScene.standby("c").withApiUrl(tamada.apiUrl()).withIdentity(null);
-        ArrayNode rows = Body.empty().putArray("poolers");
+        JsonNode rows;
 
         try {
-            new LivePoolers(new WebQuestions(), new ClusterScene(), Runnable::run)
-                    .write(rows, List.of(tamada, patroni));
+            rows =
+                    ApiJson.MAPPER.valueToTree(
+                            new LivePoolers(new WebQuestions(), new ClusterScene(), Runnable::run)
+                                    .list(List.of(tamada, patroni)));
         } finally {
             api.stop(0);
         }

@@ -2,16 +2,19 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
-import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.cluster.EventKind;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.Operation;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.events.EventKeeper;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -38,20 +41,16 @@ class MetersTest {
             ((SettingsResult.Loaded) SettingsReader.read(Map.of("PATRONI_CONFIGURATION", FILE)))
                     .settings();
     private final ClusterScene scene = new ClusterScene();
-    private final EventKeeper events = new EventKeeper(() -> settings, (_, _) -> {}, _ -> null);
-    private final Meters meters = new Meters(() -> settings, events, scene.snapshot());
+    private final EventKeeper events =
+            new EventKeeper(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Meters meters = new Meters(registry, () -> settings, events, scene.snapshot());
 
-    /// The samples without the labels that all of them have.
     private List<String> samples() {
         meters.observed(scene.snapshot());
-        return meters.scrape()
-                .lines()
-                .map(
-                        line ->
-                                line.replaceAll(",?(name=\"b\"|scope=\"shop\")", "")
-                                        .replace("{,", "{")
-                                        .replace("{}", ""))
-                .toList();
+        meters.refresh();
+        return registry.scrape().lines().toList();
     }
 
     @Test
@@ -108,7 +107,7 @@ class MetersTest {
     @Test
     void commandsThatCannotBeRecordedAreCounted() {
         for (int i = 0; i < 1003; i++) {
-            events.commanded(new ConfigChange.Author("me", "POST /reload", 0));
+            events.add(EventKind.COMMAND, "b", "POST /reload", "me", Instant.EPOCH);
         }
         assertThat(samples()).contains("tamada_events_unrecorded_total 3.0");
     }

@@ -15,11 +15,12 @@ import io.tamada.core.member.MemberState;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.events.EventLog;
 import io.tamada.platform.http.WebQuestions.Outcome;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,23 +45,18 @@ class OverviewTest {
                 Overview.withAnswers(Evidence.none(0), scene.view, live)
                         .withLease(lease)
                         .withPredecessor(tracker.predecessor(scene.view, NO_EVENTS, scene.now()));
-        ObjectNode cluster = Body.empty();
-        ArrayNode rows = cluster.putArray("members");
+        ArrayNode rows = ApiJson.MAPPER.createArrayNode();
         scene.view.members().forEach(member -> rows.addObject().put("name", member.name().value()));
-        cluster.putObject("membership")
-                .putArray("nodes")
-                .addObject()
-                .put("id", "0f")
-                .put("name", "c");
-        new Overview(
-                        scene.snapshot(),
-                        NO_EVENTS,
-                        live,
-                        evidence,
-                        etcd,
-                        tracker.primaryIsNew(scene.now()))
-                .addTo(cluster);
-        return cluster;
+        Overview overview =
+                new Overview(
+                        scene.snapshot(), live, evidence, etcd, tracker.primaryIsNew(scene.now()));
+        var members = overview.members(rows, Set.of());
+        var etcdHealth = overview.etcdHealth(Map.of("0f", "c"));
+        ObjectNode json = ApiJson.MAPPER.valueToTree(overview.clusterHealth(members, etcdHealth));
+        json.set("members", ApiJson.MAPPER.valueToTree(members));
+        json.set("etcd_state", ApiJson.MAPPER.valueToTree(etcdHealth));
+        json.set("leader_change", ApiJson.MAPPER.valueToTree(overview.leaderChange()));
+        return json;
     }
 
     private void expect(String health, String sentence, String... troubled) {

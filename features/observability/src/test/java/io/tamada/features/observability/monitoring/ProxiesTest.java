@@ -2,9 +2,9 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.time.Monotonic;
+import io.tamada.rest.api.ApiJson;
 import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -21,10 +21,8 @@ class ProxiesTest {
         return new Monotonic(Duration.ofSeconds(seconds).toNanos());
     }
 
-    private ArrayNode list(int seconds) {
-        ArrayNode list = JsonNodeFactory.instance.arrayNode();
-        proxies.write(list, at(seconds));
-        return list;
+    private JsonNode list(int seconds) {
+        return ApiJson.MAPPER.valueToTree(proxies.list(at(seconds)));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.DataDirectory;
@@ -15,7 +14,7 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -49,9 +48,7 @@ class TrendTest {
     }
 
     private String rows() {
-        ArrayNode rows = Body.empty().putArray("trend");
-        trend.write(rows, scene.now());
-        return rows.toString();
+        return ApiJson.text(trend.samples(scene.now()));
     }
 
     @Test

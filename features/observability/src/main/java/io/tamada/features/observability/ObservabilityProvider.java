@@ -1,0 +1,28 @@
+package io.tamada.features.observability;
+
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.observability.command.EventsCommand;
+import io.tamada.features.observability.command.WatchCommand;
+import io.tamada.features.observability.command.WhyCommand;
+import java.util.List;
+
+/// Declares the observability feature.
+public final class ObservabilityProvider implements FeatureProvider {
+
+    @Override
+    public String name() {
+        return "observability";
+    }
+
+    @Override
+    public Feature create(FeatureContext context) {
+        return new Observability(context);
+    }
+
+    @Override
+    public List<Class<?>> commands() {
+        return List.of(WhyCommand.class, EventsCommand.class, WatchCommand.class);
+    }
+}

@@ -1,0 +1,120 @@
+package io.tamada.features.observability.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.features.api.AgentFixtures;
+import io.tamada.features.api.ClusterScene;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HistoryPublisherTest {
+
+    private final ClusterScene scene = new ClusterScene();
+    private final AgentSettings settings =
+            AgentFixtures.settings(AgentFixtures.SETTINGS, Path.of("/nonexistent"));
+    private final StoredEvents etcd = new StoredEvents();
+    private final EventKeeper events =
+            new EventKeeper(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
+    private final HistoryPublisher publisher =
+            new HistoryPublisher(
+                    settings.name(),
+                    new PatroniControlStore(etcd, "/service/", "shop"),
+                    events,
+                    _ -> null,
+                    _ -> "",
+                    scene);
+
+    private void cycle() {
+        publisher.observed(scene.snapshot(), Instant.EPOCH);
+        assertThat(publisher.flush()).isTrue();
+    }
+
+    @Test
+    void theLogIsReadOnceAndAgainOnlyAfterItHasChanged() {
+        assertThat(events.hasRead()).isFalse();
+        assertThat(events.isCurrent()).isFalse();
+
+        etcd.store(
+                "{\"events\": [{\"seq\": 7, \"kind\": \"failover\"}], \"counts\": {\"failover\": 2}}");
+        cycle();
+        assertThat(events.isCurrent()).isTrue();
+        assertThat(events.log().count(EventKind.FAILOVER)).isEqualTo(2);
+
+        etcd.store("{\"events\": [{\"seq\": 7}, {\"seq\": 8}]}");
+        cycle();
+        assertThat(events.log().last()).isEqualTo(7);
+        events.changed();
+        cycle();
+        assertThat(events.log().last()).isEqualTo(8);
+
+        scene.storeFailure = "timeout";
+        cycle();
+        assertThat(events.isCurrent()).isFalse();
+    }
+
+    @Test
+    void aStandbyRecordsAnAddedEventOnceEtcdAcceptsIt() {
+        events.add(EventKind.COMMAND, "b", "a backup has started", "ann", Instant.EPOCH);
+        cycle();
+        assertThat(events.log().events()).isEmpty();
+
+        etcd.writable = true;
+        cycle();
+        cycle();
+        cycle();
+        assertThat(events.log().events())
+                .extracting(ClusterEvent::sentence)
+                .containsExactly("a backup has started (by ann)");
+    }
+
+    /// An etcd that contains only the event log.
+    private static final class StoredEvents implements EtcdKv {
+
+        private String json = "";
+        private long revision;
+        private boolean writable;
+
+        void store(String next) {
+            json = next;
+            revision++;
+        }
+
+        @Override
+        public KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
+            KeyValue key = new KeyValue(Bytes.utf8("events"), Bytes.utf8(json), 1, revision, 0);
+            return new KvReply.Answered<>(
+                    new RangeAnswer(new Header(1, 1, revision, 1), List.of(key)));
+        }
+
+        @Override
+        public KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+            if (!writable) {
+                return new KvReply.NotApplied<>(KvReply.Cause.REJECTED, "read-only");
+            }
+            store(((Txn.Op.Put) txn.then().getFirst()).value().text());
+            return new KvReply.Answered<>(
+                    new TxnAnswer(new Header(1, 1, revision, 1), true, List.of()));
+        }
+
+        @Override
+        public KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
