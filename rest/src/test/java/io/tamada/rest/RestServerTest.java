@@ -2,6 +2,7 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micronaut.core.util.NativeImageUtils;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
@@ -47,6 +48,12 @@ class RestServerTest {
         WORLD.failsafeMode = false;
         WORLD.probe.onDemand(() -> {});
         WORLD.primary();
+    }
+
+    @Test
+    void theFirstRequestDoesNotWaitForTheFlightRecorder() {
+        assertThat(NativeImageUtils.JFR_AVAILABLE).isFalse();
+        assertThat(NativeImageUtils.inImageCode()).isFalse();
     }
 
     @Test

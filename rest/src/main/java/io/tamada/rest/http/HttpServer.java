@@ -26,6 +26,10 @@ public final class HttpServer implements AutoCloseable {
     /// A listening socket that takes longer to close is left to the kernel.
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    static {
+        FlightRecorderEvents.disable();
+    }
+
     private final ApplicationContext context;
     private final ServerParts parts;
 
