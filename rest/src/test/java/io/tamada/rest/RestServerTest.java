@@ -56,6 +56,19 @@ class RestServerTest {
         assertThat(NativeImageUtils.inImageCode()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/primary", "/patroni", "/cluster"})
+    void aClientThatClosesItsOutputAfterAReadGetsTheResponse(String path) throws IOException {
+        for (int i = 0; i < 20; i++) {
+            try (Wire wire = new Wire(port)) {
+                wire.send("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+                wire.closeOutput();
+                assertThat(wire.reply("GET").status()).isEqualTo(200);
+                assertThat(wire.isClosedByServer()).isTrue();
+            }
+        }
+    }
+
     @Test
     void oneConnectionAnswersManyRequests() throws IOException {
         try (Wire wire = new Wire(port)) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,6 +140,20 @@ class VersionedApiTest {
             wire.send("POST /v1/samples HTTP/1.1\r\nHost: x\r\nContent-Length: 2000000\r\n\r\n");
             assertThat(assertProblem(wire.reply("POST"), 413, "request_too_large").detail())
                     .contains("1048576");
+        }
+    }
+
+    @Test
+    void theLimitAlsoAppliesToACompressedBody() throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(body)) {
+            gzip.write(new byte[2_000_000]);
+        }
+        try (Wire wire = new Wire(port)) {
+            wire.send(
+                    "POST /v1/samples HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(AUTHORIZATION, body.size(), body.toString(StandardCharsets.ISO_8859_1)));
+            assertProblem(wire.reply("POST"), 413, "request_too_large");
         }
     }
 

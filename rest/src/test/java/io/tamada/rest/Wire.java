@@ -58,6 +58,10 @@ final class Wire implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
+    void closeOutput() throws IOException {
+ socket.shutdownOutput();
+}
+
     /// Reads one answer; to one for HEAD belongs no body, whatever its length says.
     Reply reply(String method) throws IOException {
         InputStream in = socket.getInputStream();

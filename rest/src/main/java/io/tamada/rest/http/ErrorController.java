@@ -6,6 +6,7 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Error;
+import io.micronaut.http.exceptions.ContentLengthExceededException;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.http.server.exceptions.NotAllowedException;
 import io.micronaut.web.router.exceptions.UnsatisfiedBodyRouteException;
@@ -38,6 +39,8 @@ final class ErrorController {
                     HealthPath.of(request.target()) == null
                             ? Errors.notFound(path)
                             : notAllowed(request, Set.of());
+            case ContentLengthExceededException _ -> Errors.of(path, RequestGate.tooLarge());
+            case InterruptedException _ -> Errors.of(path, ProblemException.unavailable("The agent is shutting down.").problem());
             case UnsatisfiedBodyRouteException _ ->
                     invalid(path, "The request has no body; a JSON object is expected.");
             case UnsatisfiedRouteException e ->

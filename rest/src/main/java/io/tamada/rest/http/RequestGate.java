@@ -101,9 +101,11 @@ final class RequestGate extends ChannelDuplexHandler {
     }
 
     private boolean mustWait(Object message) {
-        return message instanceof HttpRequest
-                && running != null
-                && RoutedRequest.isRead(running.method());
+        return message instanceof HttpRequest && isAnsweringRead();
+    }
+
+    private boolean isAnsweringRead() {
+        return !closing && running != null && RoutedRequest.isRead(running.method());
     }
 
     private void handle(ChannelHandlerContext context, Object message) {
@@ -259,7 +261,7 @@ final class RequestGate extends ChannelDuplexHandler {
         }
     }
 
-    private static Problem tooLarge() {
+    static Problem tooLarge() {
         return Problem.of(
                 413,
                 "request_too_large",
@@ -382,6 +384,7 @@ final class RequestGate extends ChannelDuplexHandler {
         if (message instanceof HttpResponse head) {
             head.headers().remove(HttpHeaderNames.TRANSFER_ENCODING);
             addCommonHeaders(request, head.headers());
+            context.executor().execute(() -> resume(context));
         }
         var written = context.writeAndFlush(message, promise.unvoid());
         if (message instanceof LastHttpContent) {
@@ -392,9 +395,7 @@ final class RequestGate extends ChannelDuplexHandler {
     private void finish(ChannelHandlerContext context) {
         running = null;
         context.flush();
-        if (!pipelined.isEmpty()) {
-            context.executor().execute(() -> resume(context));
-        }
+        context.executor().execute(() -> resume(context));
     }
 
     /// Continues with the pipelined requests, and then with reading from the socket.
@@ -413,10 +414,12 @@ final class RequestGate extends ChannelDuplexHandler {
     }
 
     /// No more requests are read while earlier ones are waiting or the client is not reading its
-    /// responses. Otherwise they would accumulate in memory.
+    /// responses. Otherwise they would accumulate in memory. Reading also pauses during a read request,
+    /// because a client such as `nc` closes its output after the request, and reading the end of the
+    /// input would close the connection before the response.
     @Override
     public void read(ChannelHandlerContext context) {
-        readDeferred = !pipelined.isEmpty() || !context.channel().isWritable();
+        readDeferred = isAnsweringRead() || !pipelined.isEmpty() || !context.channel().isWritable();
         if (!readDeferred) {
             context.read();
         }
