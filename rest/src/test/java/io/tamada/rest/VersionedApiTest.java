@@ -152,7 +152,10 @@ class VersionedApiTest {
         try (Wire wire = new Wire(port)) {
             wire.send(
                     "POST /v1/samples HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s"
-                            .formatted(AUTHORIZATION, body.size(), body.toString(StandardCharsets.ISO_8859_1)));
+                            .formatted(
+                                    AUTHORIZATION,
+                                    body.size(),
+                                    body.toString(StandardCharsets.ISO_8859_1)));
             assertProblem(wire.reply("POST"), 413, "request_too_large");
         }
     }

@@ -59,8 +59,8 @@ final class Wire implements AutoCloseable {
     }
 
     void closeOutput() throws IOException {
- socket.shutdownOutput();
-}
+        socket.shutdownOutput();
+    }
 
     /// Reads one answer; to one for HEAD belongs no body, whatever its length says.
     Reply reply(String method) throws IOException {

@@ -40,7 +40,10 @@ final class ErrorController {
                             ? Errors.notFound(path)
                             : notAllowed(request, Set.of());
             case ContentLengthExceededException _ -> Errors.of(path, RequestGate.tooLarge());
-            case InterruptedException _ -> Errors.of(path, ProblemException.unavailable("The agent is shutting down.").problem());
+            case InterruptedException _ ->
+                    Errors.of(
+                            path,
+                            ProblemException.unavailable("The agent is shutting down.").problem());
             case UnsatisfiedBodyRouteException _ ->
                     invalid(path, "The request has no body; a JSON object is expected.");
             case UnsatisfiedRouteException e ->

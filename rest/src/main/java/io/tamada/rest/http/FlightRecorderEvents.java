@@ -15,7 +15,9 @@ final class FlightRecorderEvents {
     static void disable() {
         // Netty reads the same property once, and must not find it.
         boolean _ = PlatformDependent.hasUnsafe();
-        System.setProperty(NativeImageUtils.PROPERTY_IMAGE_CODE_KEY, NativeImageUtils.PROPERTY_IMAGE_CODE_VALUE_RUNTIME);
+        System.setProperty(
+                NativeImageUtils.PROPERTY_IMAGE_CODE_KEY,
+                NativeImageUtils.PROPERTY_IMAGE_CODE_VALUE_RUNTIME);
         try {
             boolean _ = NativeImageUtils.JFR_AVAILABLE;
         } finally {

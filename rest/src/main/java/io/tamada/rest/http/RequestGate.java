@@ -414,9 +414,9 @@ final class RequestGate extends ChannelDuplexHandler {
     }
 
     /// No more requests are read while earlier ones are waiting or the client is not reading its
-    /// responses. Otherwise they would accumulate in memory. Reading also pauses during a read request,
-    /// because a client such as `nc` closes its output after the request, and reading the end of the
-    /// input would close the connection before the response.
+    /// responses. Otherwise they would accumulate in memory. Reading also pauses during a read
+    /// request, because a client such as `nc` closes its output after the request, and reading the
+    /// end of the input would close the connection before the response.
     @Override
     public void read(ChannelHandlerContext context) {
         readDeferred = isAnsweringRead() || !pipelined.isEmpty() || !context.channel().isWritable();
