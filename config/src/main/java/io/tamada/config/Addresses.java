@@ -12,7 +12,7 @@ final class Addresses {
 
     private static final String EVERYWHERE = "\\*|0\\.0\\.0\\.0|::|";
 
-    /// Stands in after an error was reported; no agent ever starts with it.
+    /// This placeholder is returned after an error, so no agent starts with it.
     private static final HostPort UNUSABLE = new HostPort("", 0);
 
     private Addresses() {}
@@ -40,12 +40,12 @@ final class Addresses {
         return address;
     }
 
-    /// Whether it means every address of a machine, which no other machine can connect to.
+    /// Whether the host is a wildcard, to which no other machine can connect.
     static boolean isEverywhere(HostPort address) {
         return !address.host().isEmpty() && address.host().matches(EVERYWHERE);
     }
 
-    /// `restapi.listen`, where a port alone means every address.
+    /// Reads `restapi.listen`, in which a port without a host means all addresses.
     static HostPort listener(Section section, SettingDefinition<?> setting) {
         if (section.value(setting) instanceof YamlValue.Scalar(var origin, var value, String text)
                 && text.strip().matches(":\\d+")) {
@@ -63,7 +63,7 @@ final class Addresses {
         return address == null || address.port() == 0 ? null : address;
     }
 
-    /// `postgresql.listen`: one or more hosts and a port, 5432 when absent.
+    /// Reads `postgresql.listen`, which consists of one or more hosts and an optional port.
     static PostgresqlSettings.Listen listen(
             Section section, SettingDefinition<?> setting, int defaultPort) {
         String expected =
@@ -82,11 +82,11 @@ final class Addresses {
         return listen;
     }
 
-    /// A published address has to lead to this member from other machines. "Every address" works on
-    /// one host only, by accident, and so does a loopback address; that one is right where all is
-    /// on one machine, etcd too.
+    /// Warns if other machines cannot connect to the published address. A wildcard or a loopback
+    /// address works only on this machine. A loopback address is accepted if etcd is on this
+    /// machine too.
     ///
-    /// @param listensOn the first address that the server listens on.
+    /// @param listensOn the first address on which the server listens.
     static void warnAboutUnreachable(
             Section section, String listensOn, HostPort published, List<HostPort> etcd) {
         boolean given = section.has("connect_address");

@@ -5,10 +5,10 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.platform.log.LogSettings;
 
-/// Everything one agent is told before it talks to the cluster.
+/// The settings of one agent, from its file and its environment.
 ///
 /// @param scope the name of the cluster.
-/// @param namespace the first part of every key in the store, without slashes at its ends.
+/// @param namespace the first part of every key in etcd, without slashes at its ends.
 /// @param values the settings that features declare.
 @RecordBuilder
 public record AgentSettings(
@@ -27,15 +27,15 @@ public record AgentSettings(
         NodeValues values)
         implements AgentSettingsBuilder.With {
 
-    /// These, and what they are silent about from the dynamic configuration.
+    /// Returns these settings, with those that the file omits taken from the dynamic configuration.
     public AgentSettings over(DynamicPostgresql dynamic) {
         return withPostgresql(postgresql.over(dynamic));
     }
 
-    /// The part of these that counts in an agent that runs already: its name and its addresses wait
-    /// for a restart.
+    /// Returns the settings that are effective after a reload. Those that need a restart keep their
+    /// running values.
     ///
-    /// @param running what it was started with.
+    /// @param running the settings with which the agent was started.
     public AgentSettings reloadedInto(AgentSettings running) {
         return running.with()
                 .rest(rest.reloadedInto(running.rest))
@@ -49,7 +49,7 @@ public record AgentSettings(
                 .build();
     }
 
-    /// What a reload from these settings to others means.
+    /// Compares these settings with those that a reload has read.
     public SettingsChange reload(AgentSettings next) {
         return SettingsChange.between(this, next);
     }

@@ -5,11 +5,11 @@ import io.tamada.postgres.hooks.Scripts;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the dynamic configuration says of matters that usually stand in a member's file: the user's
-/// commands and the options of pg_basebackup. Patroni takes them from both, and the file wins.
+/// The settings of the dynamic configuration that are usually in a member's file: the user's
+/// commands and the options of pg_basebackup. As in Patroni, the file takes precedence.
 ///
-/// @param basebackup ready for the command line.
-/// @param doubts a sentence for each setting of the whole configuration that counts for nothing.
+/// @param basebackup options in the form for the command line.
+/// @param doubts a message for each setting of the whole configuration that is ignored.
 public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<String> doubts) {
 
     public static final DynamicPostgresql NOTHING =
@@ -20,7 +20,7 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
         doubts = List.copyOf(doubts);
     }
 
-    /// @param json the dynamic configuration; a text that is no object says nothing.
+    /// @param json the dynamic configuration; if it is not an object, it contains no settings.
     public static DynamicPostgresql of(String json) {
         if (!(new YamlReader(new Problems()).value(json, "config", null)
                         instanceof YamlValue.Mapping whole)

@@ -2,11 +2,12 @@ package io.tamada.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// `tamada.pooler` in the file: what differs from node to node. The dynamic configuration says
-/// whether there is pooling.
+/// The section `tamada.pooler` of a node's file. The dynamic configuration enables pooling. These
+/// settings are built in, not declared by the pooler feature, because the HA loop publishes the
+/// port in the member key.
 ///
-/// @param port for reading and writing; the next one is for reading only.
-/// @param program null for the one that is installed.
+/// @param port the read-write port; the read-only pooler uses the next one.
+/// @param program null to use the installed executable.
 public record PoolerSettings(int port, @Nullable String program) {
 
     public static final int USUAL_PORT = 6432;

@@ -128,7 +128,10 @@ final class PostgresqlSchema {
             LoginSchema.declare(
                     CATALOG,
                     "superuser",
-                    "Specifies the superuser as which the agent manages its server. The default is the name of the operating system user.");
+                    """
+                    Specifies the superuser as which the agent manages its server. The default is
+                    the name of the operating system user.
+                    """);
 
     static final LoginSchema REPLICATION =
             LoginSchema.declare(
@@ -140,7 +143,10 @@ final class PostgresqlSchema {
             LoginSchema.declare(
                     CATALOG,
                     "rewind",
-                    "Specifies the role as which `pg_rewind` connects. The default is `rewind_user`. If the mapping `rewind` is absent, the superuser is used.");
+                    """
+                    Specifies the role as which `pg_rewind` connects. The default is
+                    `rewind_user`. If the mapping `rewind` is absent, the superuser is used.
+                    """);
 
     static final SettingDefinition<Void> PARAMETERS =
             CATALOG.declare("postgresql.parameters", SettingType.MAPPING)

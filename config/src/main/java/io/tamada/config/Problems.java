@@ -7,10 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Everything that is wrong with the settings, collected so that one run reports all of it.
+/// Collects the errors and warnings about the settings, so that one run reports all of them.
 public final class Problems {
 
-    /// One line for the operator, with the place first.
+    /// One message, which begins with the place where the value was written.
     private record Line(Origin origin, String text) {
         @Override
         public String toString() {
@@ -18,7 +18,7 @@ public final class Problems {
         }
     }
 
-    /// What keeps the agent from starting at all, and what it merely mentions.
+    /// An error prevents the agent from starting, and a warning does not.
     private final List<Line> errors = new ArrayList<>();
 
     private final Set<String> wrongKeys = new HashSet<>();
@@ -30,13 +30,14 @@ public final class Problems {
         error(origin, key, SafeText.of(key, found), expected);
     }
 
-    /// @param found in words; what the user has written only as [SafeText] has it.
+    /// @param found a description of the value; text of the user must have passed through
+    ///     [SafeText].
     void error(Origin origin, String key, String found, String expected) {
         errors.add(new Line(origin, prefix(key) + "found " + found + ", expected " + expected));
         wrongKeys.add(key);
     }
 
-    /// A setting that Tamada does not have yet and that must not be passed over in silence.
+    /// Reports a setting that Tamada does not support and must not ignore.
     void notBuilt(Origin origin, String key, String found, String why) {
         errors.add(
                 new Line(
@@ -48,12 +49,12 @@ public final class Problems {
         warnings.add(new Line(origin, prefix(key) + text));
     }
 
-    /// The keys that a section has, whether or not they are written.
+    /// Records the keys that a section may have, whether or not they are present.
     void knows(String section, Set<String> keys) {
         known.add(section, keys);
     }
 
-    /// The key that may have been meant is told when all sections are known.
+    /// Records an unknown key. The suggestion is chosen later, when all sections have been read.
     void unknown(String section, String key, YamlValue value) {
         unknown.add(new Unknown(section, key, value));
     }
@@ -66,7 +67,7 @@ public final class Problems {
                 + known.hint(one.section(), one.key(), one.value());
     }
 
-    /// The unknown keys alone, without their places.
+    /// Returns the messages about unknown keys, without their places.
     List<String> unknown() {
         return unknown.stream().map(this::sentence).toList();
     }

@@ -9,13 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a command for operators needs to know: which cluster, and where its store is. The rest of
-/// the file may be an agent's, and is not looked at.
+/// The settings that a command needs to find a cluster and its DCS. The other settings of the file
+/// are not validated.
 ///
-/// @param scope null where the file names no cluster.
-/// @param authentication for commands to the members: `ctl.authentication`, or else the
-///     `restapi.authentication` of an agent's file; null for none.
-/// @param tls how the members are asked where their API has certificates.
+/// @param scope null if the file names no cluster.
+/// @param authentication the credentials for the REST API: `ctl.authentication`, or else
+///     `restapi.authentication`; null if there are none.
+/// @param tls the certificates for requests to members whose API uses TLS.
 public record StoreSettings(
         @Nullable String scope,
         String namespace,
@@ -35,7 +35,7 @@ public record StoreSettings(
             @Nullable Secret keyPassword,
             boolean isInsecure) {}
 
-    /// The same, without a look at certificates.
+    /// Returns these settings with the verification of certificates disabled.
     public StoreSettings insecure() {
         return new StoreSettings(
                 scope,
@@ -49,17 +49,18 @@ public record StoreSettings(
             Pattern.compile(
                     "((etcd3?:)?//)?(?<host>\\[[^\\]/]*\\]|[^:/]*)(?<port>:\\d{1,5})?(?<namespace>/.*)?");
 
-    /// What was read, or what is wrong with it.
+    /// The settings, or the errors that prevented reading them.
     public sealed interface Result {
         record Loaded(StoreSettings settings) implements Result {}
 
         record Refused(List<String> errors) implements Result {}
     }
 
-    /// Reads a file, with the environment and then the given address of the store laid over it.
+    /// Reads a file. The environment overrides the file, and the given address overrides both.
     ///
-    /// @param file null: the environment alone.
-    /// @param store `HOST:PORT` or `etcd3://HOST:PORT/NAMESPACE`; null: as the file says.
+    /// @param file null to read only the environment.
+    /// @param store `HOST:PORT` or `etcd3://HOST:PORT/NAMESPACE`; null to use the configured
+    ///     address.
     public static Result read(
             @Nullable Path file, @Nullable String store, Map<String, String> environment) {
         Problems problems = new Problems();
@@ -105,8 +106,7 @@ public record StoreSettings(
         return null;
     }
 
-    /// The client certificate is that of `ctl`, or else the one that an agent itself shows, if this
-    /// user may read it.
+    /// The client certificate is that of `ctl`, or else that of `restapi` if this user can read it.
     private static Tls tls(Section root) {
         Section ctl = root.section("ctl");
         Section rest = root.section("restapi");
@@ -131,8 +131,8 @@ public record StoreSettings(
         return file == null || Files.isReadable(Path.of(file));
     }
 
-    /// The address alone is replaced, and the namespace where one is given: certificates and the
-    /// user stay as the file says.
+    /// Replaces the address of etcd, and the namespace if one is given. The certificates and the
+    /// user remain those of the file.
     private static YamlValue.Mapping at(YamlValue.Mapping tree, String store, Problems problems) {
         Origin origin = new Origin("option -d (--dcs-url)", 0);
         Matcher url = URL.matcher(store);

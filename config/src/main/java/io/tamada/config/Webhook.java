@@ -12,11 +12,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Where events are sent: one entry of `tamada.webhooks`.
+/// One entry of `tamada.webhooks`, to which events are sent.
 ///
-/// @param url a secret, as Slack's are.
-/// @param key signs by Standard Webhooks, in Base64; null for no signature.
-/// @param kinds of the events that are wanted; empty for all.
+/// @param url is secret, because a URL such as that of Slack contains a token.
+/// @param key the Base64 key for Standard Webhooks signatures; null if requests are not signed.
+/// @param kinds the kinds of events that are sent; empty for all.
 public record Webhook(
         String name, Secret url, Format format, @Nullable Secret key, List<String> kinds) {
 
