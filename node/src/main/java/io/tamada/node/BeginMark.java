@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file by which this node may begin a cluster. It goes when there is one, of etcd and of
-/// PostgreSQL: a node that has lost its disk must not begin a second one.
+/// The marker file that allows this node to bootstrap a cluster. The file is removed once both etcd
+/// and PostgreSQL are initialized, so that a node that later loses its data cannot bootstrap a
+/// second cluster.
 final class BeginMark {
 
     private static final Logger LOG = LoggerFactory.getLogger(BeginMark.class);

@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this node's certificate good for as long as the node runs, whether or not it has a member
-/// of etcd: a node without one asks the others' members, which ask it for a certificate.
+/// Keeps this node's certificate valid while the node runs. A node without an etcd member also
+/// needs a certificate, because the etcd members of the other nodes require one from their clients.
 final class CertificateWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
 
-    /// Clocks are set, and machines sleep for weeks.
+    /// The interval is short because the clock can be reset, and a machine can be suspended for
+    /// weeks.
     static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private final NodeCertificates certificates;
@@ -25,8 +26,8 @@ final class CertificateWatch {
     private @Nullable Long lookedAtNanos;
     private @Nullable String complaint;
 
-    /// @param renewed hears of another certificate, whoever has made it: PostgreSQL reads its own
-    ///     when it is told to.
+    /// @param renewed is called when the certificate has changed, regardless of who renewed it.
+    ///     PostgreSQL reads a new certificate only on a reload.
     CertificateWatch(NodeCertificates certificates, Runnable renewed) {
         this.certificates = certificates;
         this.renewed = renewed;
@@ -38,7 +39,9 @@ final class CertificateWatch {
         void run() throws IOException, InterruptedException;
     }
 
-    /// @param host where others reach this node.
+    /// Renews the certificate if necessary, at most once per [#INTERVAL].
+    ///
+    /// @param host the address at which other nodes reach this node.
     void look(String host) throws InterruptedException {
         Long last = lookedAtNanos;
         if (last != null && System.nanoTime() - last < INTERVAL.toNanos()) {

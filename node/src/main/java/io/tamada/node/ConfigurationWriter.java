@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes down where the node and its etcd are, for the agent and its tools: when the node knows
-/// it, and when something of it has moved.
+/// Writes the addresses of the node and of etcd to a configuration file for the agent and the
+/// commands. The file is written when the addresses are first known and whenever they change.
 final class ConfigurationWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWriter.class);
@@ -25,9 +25,9 @@ final class ConfigurationWriter {
     /// The file that is written.
     interface Target {
 
-        /// @param host where others reach this node.
-        /// @param etcd where the nodes' etcd answers.
-        /// @return the settings with which the agent goes on.
+        /// @param host the address at which other nodes reach this node.
+        /// @param etcd the client addresses of the managed etcd.
+        /// @return the settings with which the agent continues.
         AgentSettings write(String host, List<HostPort> etcd) throws IOException;
     }
 
@@ -48,7 +48,8 @@ final class ConfigurationWriter {
         return settings.host() != null;
     }
 
-    /// Where the node is, before it has met itself.
+    /// Returns the presumed address of the node, which is used until a discovery handshake with the
+    /// node itself confirms an address.
     NodeAddress guess(@Nullable NodeAddress remembered) {
         return guess(settings, remembered);
     }
@@ -67,7 +68,7 @@ final class ConfigurationWriter {
                 host, ports.api(), ports.postgres(), ports.etcdClient(), ports.etcdPeer());
     }
 
-    /// @param clientUrls of the nodes' etcd, as the membership loop has them.
+    /// @param clientUrls the client URLs of the managed etcd, as known to the membership loop.
     synchronized AgentSettings write(NodeAddress address, List<String> clientUrls) {
         List<HostPort> hosts = hosts(clientUrls);
         try {
@@ -91,15 +92,14 @@ final class ConfigurationWriter {
         return hosts;
     }
 
-    /// From now on the file follows the node.
+    /// Enables [#moved], which keeps the file up to date from now on.
     synchronized void follow(MembershipBoard status, Runnable agent) {
         board = status;
         reload = agent;
     }
 
-    /// Writes the file anew when the node is reached elsewhere by now (rule D7), and when etcd has
-    /// other members: operators' commands go by this file, also when the node it began with is
-    /// dead.
+    /// Rewrites the file if the node's address or the set of etcd members has changed. Operator
+    /// commands find etcd through this file, and must keep working after the first node is lost.
     synchronized void moved() {
         MembershipStatus status = board == null ? null : board.latest();
         NodeAddress address = status == null ? null : status.address();

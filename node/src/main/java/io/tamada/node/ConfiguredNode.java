@@ -22,17 +22,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs an agent as a whole node, where its file has the section `tamada.node`.
+/// Runs an agent whose configuration file has the section `tamada.node` as a node with managed
+/// etcd.
 public final class ConfiguredNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredNode.class);
 
-    /// A machine may be lost when there are so many votes in etcd.
+    /// With this many voting members, etcd tolerates the loss of one machine.
     private static final int VOTES_WANTED = 3;
 
     private ConfiguredNode() {}
 
-    /// @param file where the settings came from; null for the environment alone.
+    /// @param file the configuration file, or null if the settings come from the environment alone.
     /// @return the exit code of the process.
     public static int run(
             AgentSettings agent,

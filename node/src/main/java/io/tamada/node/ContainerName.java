@@ -12,22 +12,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The name by which a container is found on a Docker network, as the engine's own name server has
-/// it. It stays when the container is started again or made anew; the address does not.
+/// Finds the name of this container on a Docker network by querying Docker's embedded DNS server.
+/// Unlike the IP address, the name is stable when the container is restarted or recreated.
 final class ContainerName {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContainerName.class);
 
     private static final String DOCKERS_SERVER = "127.0.0.11";
 
-    /// No underscore: URLs may not have one in a host.
+    /// Underscores are excluded because the host of a URL must not contain them.
     private static final Pattern USABLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]*");
 
     private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
 
     private ContainerName() {}
 
-    /// Null outside of such a network.
+    /// Returns null outside a Docker network, or if the container has no usable name.
     static @Nullable LastingName find() {
         try {
             if (!asksDocker(Files.readAllLines(Path.of("/etc/resolv.conf")))) {
@@ -42,7 +42,8 @@ final class ContainerName {
                                 + " changes when it is made anew: give it a name of letters, digits and"
                                 + " hyphens, or set NODE_HOST",
                         told == null ? "no name" : "the name " + told + ", which no URL may have");
-                // The first digits of the container's id: another one when it is made anew.
+                // The default host name is a prefix of the container ID, which changes when the
+                // container is recreated.
                 String host = Files.readString(Path.of("/etc/hostname")).strip();
                 name = SHORT_ID.matcher(host).matches() ? host : null;
             }
@@ -57,7 +58,8 @@ final class ContainerName {
                 .anyMatch(line -> line.matches("nameserver\\s+" + DOCKERS_SERVER + "\\s*"));
     }
 
-    /// The container's name without the network's behind it.
+    /// Returns the container's name without the network suffix, or null if the name is not valid in
+    /// a URL.
     static @Nullable String usable(@Nullable String pointer) {
         String name = pointer == null ? "" : pointer.replaceFirst("\\..*", "");
         return USABLE.matcher(name).matches() ? name : null;

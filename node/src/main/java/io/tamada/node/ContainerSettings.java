@@ -5,11 +5,11 @@ import io.tamada.config.Secret;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// What a node is told by its environment: besides what every node knows, what the Patroni file
-/// gets that it writes.
+/// The settings that a node reads from its environment: the [NodeSettings], and the values for the
+/// Patroni configuration file that the node generates.
 ///
-/// @param name of this member; null where the node makes one of its own.
-/// @param configuration the Patroni file.
+/// @param name the member name, or null if the node generates one.
+/// @param configuration the path of the generated configuration file.
 /// @param sockets the directory of PostgreSQL's Unix socket.
 record ContainerSettings(
         NodeSettings node,

@@ -18,7 +18,7 @@ public record DepartureFiles(Path directory) {
         return new DepartureFiles(NodeDirectory.of(agent.postgresql().dataDirectory()).path());
     }
 
-    /// Why the agent must not start; null when it may.
+    /// Returns the reason why the agent must not start, or null if it may start.
     public @Nullable String whyNotStart() {
         return OperatorRequest.leave(directory).isDone()
                 ? "This node has left its cluster, so the agent does not start. " + advice()

@@ -10,9 +10,9 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the space in etcd looked after by the node whose member has the lowest id: there is one at a
-/// time, it stays the same while leadership moves, and it needs no write to become that, which a
-/// full etcd would refuse.
+/// Reclaims space in etcd if this node's member has the lowest member ID. This rule selects one
+/// node at a time, is not affected by leader changes, and needs no write, which etcd would reject
+/// when its quota is exhausted.
 final class EtcdCaretaker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdCaretaker.class);

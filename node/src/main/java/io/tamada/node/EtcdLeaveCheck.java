@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Whether etcd can do without this node's member (rule D3). Looked at before PostgreSQL is
-/// stopped: afterwards it would be too late to stay.
+/// Checks whether etcd keeps its majority without this node's member. The check runs before
+/// PostgreSQL is stopped, while the node can still refuse to leave.
 final class EtcdLeaveCheck {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -29,7 +29,8 @@ final class EtcdLeaveCheck {
         this.self = self;
     }
 
-    /// Null when nothing speaks against it. Blocks for some seconds where others are silent.
+    /// Returns the reason why the node must not leave, or null if it may. This method blocks for
+    /// several seconds if other members are unreachable.
     @Nullable String whyNot() {
         if (!(cluster.members(TIMEOUT) instanceof Reply.Done<Members>(Members now))) {
             return "etcd does not answer: a majority of its voters is away, and would stay so";
@@ -59,7 +60,7 @@ final class EtcdLeaveCheck {
             return null;
         }
         if (voters == 0) {
-            // A learner that answers gets the vote before this one goes.
+            // A reachable learner is promoted before this member is removed.
             return learners > 0
                     ? null
                     : "there is no other node to go on with the cluster; to end it, stop this one";
@@ -72,7 +73,7 @@ final class EtcdLeaveCheck {
                         .formatted(String.join(", ", silent));
     }
 
-    /// What a member says of itself; null when it does not answer.
+    /// Returns the status that the member reports, or null if the member is unreachable.
     static @Nullable Status status(EtcdCluster cluster, EtcdMember member) {
         return !member.clientUrls().isEmpty()
                         && cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)

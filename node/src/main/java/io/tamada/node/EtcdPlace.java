@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Where etcd is, and what it asks for.
+/// The client addresses of etcd and the TLS files that are needed to connect to it.
 ///
-/// @param tls null where it speaks without TLS.
+/// @param tls null if etcd does not use TLS.
 record EtcdPlace(List<HostPort> hosts, @Nullable Tls tls) {
 
     EtcdPlace {
         hosts = List.copyOf(hosts);
     }
 
-    /// Paths of PEM files.
+    /// The paths of the PEM files.
     ///
-    /// @param identity certificate and key.
+    /// @param identity the file that holds both the certificate and its private key.
     record Tls(String authorities, String identity) {
 
         static Tls of(NodeCertificates certificates) {
@@ -26,7 +26,7 @@ record EtcdPlace(List<HostPort> hosts, @Nullable Tls tls) {
         }
     }
 
-    /// The section `etcd3` of a Patroni file.
+    /// Returns the `etcd3` section of a Patroni configuration file.
     Map<String, Object> section() {
         Map<String, Object> section = new LinkedHashMap<>();
         section.put("hosts", hosts.stream().map(HostPort::toString).toList());

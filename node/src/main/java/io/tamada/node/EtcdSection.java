@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// The section `etcd3` for a file that has none: agent and commands read it there. The file itself
-/// is the user's, and stays as it is.
+/// Writes the `etcd3` section to a separate file, from which the agent and the commands read it.
+/// The user's configuration file, which has no such section, is never modified.
 record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdPlace.Tls tls)
         implements ConfigurationWriter.Target {
 

@@ -9,14 +9,16 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Keeps the key of greetings beside the node's certificates. Deriving it is slow on purpose, and
-/// an agent that starts anew beside a running primary has a lease to keep.
+/// Caches the key for discovery handshakes next to the node's certificates. Deriving the key is
+/// deliberately slow, and an agent that restarts next to a running primary must renew its lease in
+/// time.
 final class GreetingKeyFile {
 
     private GreetingKeyFile() {}
 
-    /// @param mark follows from the secret that is in force; another secret makes another key.
-    /// @param host names of this node for a certificate, where one has to be made.
+    /// @param mark a value derived from the current secret, so that a changed secret invalidates
+    ///     the cached key.
+    /// @param host the address of this node, in case a certificate has to be issued.
     static GreetingKey read(NodeCertificates certificates, String mark, String host)
             throws IOException, InterruptedException {
         Path file = certificates.identity().resolveSibling("greeting.key");

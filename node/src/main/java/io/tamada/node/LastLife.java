@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the node knew at the end of its last life: enough to go on with at once.
+/// The state that the node recorded in its previous run, which lets the agent start without waiting
+/// for node discovery.
 ///
-/// @param address where it was.
-/// @param urls where etcd answered.
+/// @param address the last known address of this node.
+/// @param urls the last known client URLs of etcd.
 record LastLife(NodeAddress address, List<String> urls) {
 
-    /// Null when it did not belong to a cluster then.
+    /// Returns null if the node did not belong to a cluster in its previous run.
     static @Nullable LastLife of(VolumeFiles files, NodeId id) {
         if (!(files.read() instanceof NodeFiles.Memory.Known(KnownCluster known))
                 || known.clusterId() == 0) {
@@ -27,7 +28,7 @@ record LastLife(NodeAddress address, List<String> urls) {
                 urls.addAll(member.id() == known.memberId() ? 0 : urls.size(), member.clientUrls());
             }
         }
-        // A learner may have been promoted since.
+        // Learners are listed too, because they may have been promoted in the meantime.
         known.members().stream()
                 .filter(EtcdMember::learner)
                 .forEach(learner -> urls.addAll(learner.clientUrls()));

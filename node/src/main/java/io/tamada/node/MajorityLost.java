@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Makes this node's etcd member the only one of its cluster, by an operator's word (rule D3: below
-/// a majority only by command). It first looks for what speaks against that. Only a person can know
-/// that the others are lost, and not only cut off.
+/// Recovers from the loss of etcd's majority by making this node's member the only member of the
+/// cluster, after checking for reasons to refuse. Recovery runs only on an operator's command,
+/// because only a person can know that the other nodes are lost and not merely partitioned.
 final class MajorityLost {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -30,7 +30,8 @@ final class MajorityLost {
     private final Function<EtcdMember, String> names;
 
     interface Restart {
-        /// Starts our member as the only one; false when none is meant to run here.
+        /// Restarts the local member as the only member. Returns false if no member is supposed to
+        /// run on this node.
         boolean alone(boolean learner);
     }
 
@@ -47,7 +48,8 @@ final class MajorityLost {
         this.self = self;
     }
 
-    /// @param forced whether the others' own word is not to count.
+    /// @param forced whether to proceed even if the reachable voters form a majority or one of them
+    ///     has a longer log.
     OperatorRequest.Answer standAlone(boolean forced) throws InterruptedException {
         if (cluster.members(TIMEOUT) instanceof Reply.Done<Members>) {
             return refused("etcd answers: a majority of its voters is there, nothing is lost");
@@ -101,8 +103,9 @@ final class MajorityLost {
         return refused("etcd does not come up alone; the log says why");
     }
 
-    /// etcd cuts the other voters away, and leaves a learner that stands in its last snapshot. That
-    /// learner may have entries that are lost here, and has to join anew as well.
+    /// etcd removes the other voters, but keeps any learner that is listed in its last snapshot.
+    /// Such a learner may hold entries that this member lacks, so it is removed and has to rejoin
+    /// too.
     private boolean isAlone(Members now) {
         for (EtcdMember other : now.members()) {
             if (other.learner()) {
@@ -112,7 +115,7 @@ final class MajorityLost {
         return now.members().size() == 1;
     }
 
-    /// Null when nothing speaks against it.
+    /// Returns the reason to refuse the recovery, or null if there is none.
     private @Nullable String whyNot(EtcdMember own, List<EtcdMember> voters) {
         Status ours = EtcdLeaveCheck.status(cluster, own);
         List<EtcdMember> alive = new ArrayList<>();

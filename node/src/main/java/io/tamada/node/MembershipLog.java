@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A line when a decision about membership is another than the last one, and for every change that
-/// was asked for, with its evidence (rule D4).
+/// Logs every membership decision that differs from the previous one, and every requested
+/// membership change together with its evidence.
 final class MembershipLog implements MembershipJournal {
 
     private static final Logger LOG = LoggerFactory.getLogger("tamada.membership");

@@ -25,10 +25,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// From environment variables to {@link ContainerSettings}. All names stand here and nowhere else.
+/// Builds [ContainerSettings] from environment variables. This class defines the names of the
+/// variables.
 final class NodeEnvironment {
 
-    /// The public one of the platform that the usual names come from.
+    /// The public location API of the hosting platform whose variable names this class uses.
     private static final String USUAL_API = "https://api.runonflux.io";
 
     static final String USUAL_DATA = "/var/lib/postgresql/data";
@@ -48,7 +49,7 @@ final class NodeEnvironment {
     sealed interface Result {
         record Loaded(ContainerSettings settings) implements Result {}
 
-        /// @param errors a line for each.
+        /// @param errors one line for each error.
         record Refused(List<String> errors) implements Result {}
     }
 
@@ -99,7 +100,8 @@ final class NodeEnvironment {
                 newCluster(sources, etcd));
     }
 
-    /// The platform behind the usual location API spreads its nodes over the world.
+    /// The default TTL is longer with the default location API, because that platform distributes
+    /// its nodes around the world.
     private NewCluster newCluster(Sources sources, Etcd etcd) {
         boolean farApart = !etcd.isExternal() && sources.apis().contains(URI.create(USUAL_API));
         return new NewCluster(
@@ -120,7 +122,7 @@ final class NodeEnvironment {
                 variables.flag("POOLING_ENABLED", false));
     }
 
-    /// What would do nothing is refused.
+    /// Rejects an option that would have no effect with an external etcd.
     private void needsOwnEtcd(String name, boolean wanted) {
         if (wanted) {
             variables.wrong(name, "true beside ETCD_HOSTS", "nodes with an etcd of their own");
@@ -135,7 +137,8 @@ final class NodeEnvironment {
         return host.isEmpty() ? null : host.getFirst().host();
     }
 
-    /// Two programs on one port end in the log of the second, where nobody looks first.
+    /// Rejects duplicate ports. A port conflict would otherwise appear only in the log of the
+    /// second program, where it is easily missed.
     private void distinct(Ports ports, @Nullable Proxy proxy) {
         Map<Integer, String> taken = new TreeMap<>();
         Map<String, Integer> all = new LinkedHashMap<>();
@@ -176,7 +179,7 @@ final class NodeEnvironment {
                     cluster.reveal().length() + " characters",
                     "at least " + ClusterSecret.SHORTEST);
         }
-        // The same on every node, and nobody who lacks one of the two has it.
+        // The derived secret is the same on every node, and computing it requires both passwords.
         return cluster == null
                 ? passwords.superuser().derived("cluster " + passwords.replication().reveal())
                 : cluster;
@@ -229,7 +232,8 @@ final class NodeEnvironment {
         }
     }
 
-    /// A password may have any character, also those that should have been escaped.
+    /// Masks the credentials in a URL. The match is greedy because a password may contain any
+    /// character, including characters that should have been escaped.
     static String withoutSecrets(String url) {
         return url.replaceAll("//.*@", "//***@");
     }
@@ -255,7 +259,7 @@ final class NodeEnvironment {
         return new Places(data, volume(data));
     }
 
-    /// The directory that has to outlive the container.
+    /// Returns the directory that must persist when the container is recreated.
     static Path volume(Path data) {
         Path above = data.getParent();
         return above == null ? data : above;

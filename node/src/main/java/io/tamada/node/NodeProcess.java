@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a whole node in the foreground, as its environment says.
+/// Runs a node with managed etcd in the foreground, configured by environment variables.
 public final class NodeProcess {
 
     private static final int BAD_CONFIGURATION = 2;
     private static final int NAME_DIGITS = 8;
 
-    /// The node was told to leave and could not. A container that has failed is started again.
+    /// The exit code if the node was asked to leave but could not. A nonzero code causes the
+    /// container to be restarted.
     private static final int HAS_STAYED = 1;
 
     private NodeProcess() {}
@@ -90,7 +91,7 @@ public final class NodeProcess {
                 }
             };
         } catch (IOException failure) {
-            // A disk that is full for a while is no mistake in the configuration.
+            // An I/O error, such as a temporarily full disk, is not a configuration error.
             int _ = refused(List.of(FileFailure.text(failure)));
             return 1;
         } catch (InterruptedException told) {
@@ -106,7 +107,8 @@ public final class NodeProcess {
                 InstantSource.system());
     }
 
-    /// A container that is restarted by itself must not bring a node back that was told to go.
+    /// Waits for a stop signal without running the agent, so that the automatic restart of a
+    /// container does not bring back a node that has left its cluster.
     private static int idle(Logger log, OperatorRequest leave) throws InterruptedException {
         log.warn(
                 "this node has left its cluster and does nothing; to bring it back, remove {} and"
@@ -120,9 +122,10 @@ public final class NodeProcess {
         return 0;
     }
 
-    /// What a whole node is made of.
+    /// The components of a node with managed etcd.
     ///
-    /// @param agent where etcd is, and how members are asked, stand in it.
+    /// @param agent the agent's settings, which include how to connect to etcd and to other
+    ///     members.
     /// @param observer receives the result of every cycle of the HA loop.
     record Parts(
             NodeSettings settings,
@@ -131,9 +134,10 @@ public final class NodeProcess {
             AgentSettings agent,
             Consumer<Snapshot> observer) {}
 
-    /// Runs the agent with a node around it.
+    /// Runs the agent together with the services of the node.
     ///
-    /// @param configuration where the agent reads its settings again; null for the environment.
+    /// @param configuration the file that a reload reads, or null if the settings come from the
+    ///     environment alone.
     static int run(
             Parts parts,
             ConfigurationWriter writer,

@@ -11,30 +11,33 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent finds around it where its process is a whole node: others who greet it, and an
-/// etcd that may have to be made first.
+/// The services that a node with managed etcd provides to its agent: discovery handshakes with
+/// other nodes, and an etcd cluster that may have to be bootstrapped first.
 public interface NodeServices {
 
     NodeId id();
 
-    /// Where the node keeps its own files.
+    /// Returns the directory in which the node keeps its own files.
     Path directory();
 
-    /// Where this node is greeted, from the first moment of its API.
+    /// Returns the handler of discovery handshakes, which is available as soon as the REST API
+    /// starts.
     GreetingApi greetings();
 
-    /// The nodes of the cluster, as they are known now. Does not block.
+    /// Returns the latest known membership of the cluster. This method does not block.
     MembershipStatus membership();
 
-    /// Brings the node into its cluster. Returns at once where it has been in one before.
+    /// Joins the node to its cluster. Returns immediately if the node is already a member from a
+    /// previous run.
     ///
-    /// @param snapshots what the agent knows of the cluster, from when it has begun.
-    /// @param reload lets the agent read its settings again, when the node has moved.
-    /// @param stops whether the process has been told to end.
-    /// @return the settings with which to go on; null when the node is to end instead.
+    /// @param snapshots provides the agent's view of the cluster once the HA loop runs.
+    /// @param reload makes the agent reload its settings, for example after an address change.
+    /// @param stops whether the process has been asked to stop.
+    /// @return the settings with which the agent continues, or null if the process must exit
+    ///     instead.
     @Nullable AgentSettings settle(SnapshotBoard snapshots, Runnable reload, BooleanSupplier stops)
             throws InterruptedException;
 
-    /// Where etcd answers, as it is known now. Does not block.
+    /// Returns a supplier of the latest known client URLs of etcd. The supplier does not block.
     Supplier<List<String>> storeUrls();
 }

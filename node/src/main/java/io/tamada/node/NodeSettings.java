@@ -9,13 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node has to know to find the others and to run etcd with them.
+/// The settings that a node needs to discover the other nodes and to run etcd with them.
 ///
-/// @param application the name under which all nodes are deployed; that of the cluster as well.
-/// @param host where others reach this node; null where it finds out by meeting itself.
-/// @param listen the address that everything listens on; `*` for every one.
-/// @param secret proves that a node belongs to the cluster.
-/// @param leaveOnStop whether an ordinary stop means that the node goes for good.
+/// @param application the name under which all nodes are deployed, which is also the cluster name.
+/// @param host the address at which other nodes reach this node, or null if the node detects it
+///     through a discovery handshake with itself.
+/// @param listen the address on which all services listen, or `*` for all addresses.
+/// @param secret authenticates a node as part of the cluster.
+/// @param leaveOnStop whether the node leaves the cluster permanently when it is stopped.
 record NodeSettings(
         String application,
         @Nullable String host,
@@ -28,13 +29,13 @@ record NodeSettings(
         @Nullable Proxy proxy,
         boolean leaveOnStop) {
 
-    /// The same on every node.
+    /// The ports of the node's services, which are the same on every node.
     record Ports(int postgres, int api, int etcdClient, int etcdPeer) {}
 
-    /// Where nodes are listed.
+    /// The sources of node discovery.
     ///
-    /// @param apis base URLs of location APIs.
-    /// @param names whose every address is a node's, as DNS has it.
+    /// @param apis the base URLs of location APIs.
+    /// @param names DNS names, each of which resolves to addresses of nodes.
     record Sources(List<URI> apis, List<String> hosts, List<String> names) {
         Sources {
             apis = List.copyOf(apis);
@@ -47,13 +48,13 @@ record NodeSettings(
         }
     }
 
-    /// @param hosts an etcd that others run; empty where the nodes make one of their own.
-    /// @param vote whether this node may have a member of it.
-    /// @param founding who begins a new cluster.
-    /// @param founders how many nodes have to be there before they do so together.
-    /// @param silence after which an absent node is removed without its own word.
-    /// @param changes whether this node, when it has the turn, changes the membership or only says
-    ///     how it would.
+    /// @param hosts the addresses of an external etcd; empty if the nodes manage their own.
+    /// @param vote whether this node may run an etcd member.
+    /// @param founding which node bootstraps a new cluster.
+    /// @param founders how many nodes must be present before they bootstrap a cluster together.
+    /// @param silence how long a node must be absent before it is removed automatically.
+    /// @param changes whether this node applies membership changes when it holds the membership
+    ///     lock. If false, the node only logs the changes that it would make.
     record Etcd(
             List<HostPort> hosts,
             boolean vote,
@@ -70,8 +71,9 @@ record NodeSettings(
         }
     }
 
-    /// @param data PostgreSQL's.
-    /// @param volume what else the node keeps, which has to last as long.
+    /// @param data PostgreSQL's data directory.
+    /// @param volume the directory of the node's other files, which must persist as long as the
+    ///     data.
     record Places(Path data, Path volume) {}
 
     record Proxy(int writePort, int readPort, int statisticsPort) {}

@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file on the volume by which an operator asks something of the node, and by which the node
-/// answers. It needs nothing that may be away at such an hour, and outlives a restart.
+/// A file on the node's volume through which an operator submits a request and the node responds. A
+/// file does not depend on any service that may be down during an outage, and survives a restart.
 public final class OperatorRequest {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRequest.class);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-    /// How long somebody who wants etcd recovered waits for the answer.
+    /// How long the command that requests an etcd recovery waits for the response.
     public static final Duration RECOVERY_AWAITED = Duration.ofMinutes(2);
 
     private static final String ASKED = "asked\n";
     private static final String FORCED = "asked, whatever the others say\n";
     private static final String DONE = "done: ";
 
-    /// What builds before the first release wrote.
+    /// The response that builds before the first release wrote.
     private static final String FORMERLY_DONE = "has left";
 
     private static final String REFUSED = "refused: ";
@@ -36,18 +36,18 @@ public final class OperatorRequest {
         this.file = file;
     }
 
-    /// To leave the cluster for good. The answer stays once it is done, so that a node that has
-    /// left does not come back by itself.
+    /// Returns the request to leave the cluster permanently. A successful response stays in the
+    /// file, so that a node that has left does not rejoin automatically.
     public static OperatorRequest leave(Path volume) {
         return new OperatorRequest(volume.resolve("leave"));
     }
 
-    /// To go on without etcd's majority.
+    /// Returns the request to recover etcd after the loss of its majority.
     public static OperatorRequest recoverEtcd(Path volume) {
         return new OperatorRequest(volume.resolve("recover-etcd"));
     }
 
-    /// @param words a sentence for the operator.
+    /// @param words the message for the operator.
     public record Answer(boolean done, String words) {}
 
     public Path file() {
@@ -56,14 +56,15 @@ public final class OperatorRequest {
 
     public void ask(boolean forced) throws IOException {
         DurableFiles.replace(file, forced ? FORCED : ASKED);
-        // A command in a container is root's, and the node is not.
+        // In a container, the command runs as root but the node does not.
         Path volume = file.toAbsolutePath().getParent();
         if (volume != null && !Files.getOwner(file).equals(Files.getOwner(volume))) {
             Files.setOwner(file, Files.getOwner(volume));
         }
     }
 
-    /// Whether the operator still waits for the answer.
+    /// Returns whether the file was written within the timeout, in which case the operator is
+    /// assumed to be waiting for the response.
     public boolean isWaitedFor(Duration patience) {
         try {
             return Files.getLastModifiedTime(file)
@@ -74,7 +75,7 @@ public final class OperatorRequest {
         }
     }
 
-    /// Null when nobody asks.
+    /// Returns whether the pending request is forced, or null if no request is pending.
     public @Nullable Boolean askedByForce() {
         return switch (text()) {
             case ASKED -> false;
@@ -91,7 +92,7 @@ public final class OperatorRequest {
         }
     }
 
-    /// Null while there is none.
+    /// Returns the response, or null if there is none yet.
     public @Nullable Answer answer() {
         String text = text().strip();
         if (text.equals(FORMERLY_DONE)) {
@@ -110,7 +111,7 @@ public final class OperatorRequest {
         return answer != null && answer.done();
     }
 
-    /// Null when there is none in time.
+    /// Returns the response, or null if none arrives within the timeout.
     public @Nullable Answer awaitAnswer(Duration patience) throws InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
         Answer answer = answer();
@@ -121,7 +122,7 @@ public final class OperatorRequest {
         return answer;
     }
 
-    /// Whatever was asked is not asked any more.
+    /// Deletes the request or its response.
     public void forget() throws IOException {
         Files.deleteIfExists(file);
     }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What operators ask of a running node: to leave its cluster for good, and to go on without etcd's
-/// majority.
+/// Handles the operator's requests to a running node: to leave the cluster permanently, and to
+/// recover etcd after the loss of its majority.
 final class OperatorRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRequests.class);
@@ -33,12 +33,12 @@ final class OperatorRequests {
         this.majorityLost = majorityLost;
     }
 
-    /// Whether this process ends because the node leaves for good.
+    /// Returns whether this process is stopping because the node leaves the cluster permanently.
     boolean isLeaving() {
         return leaving;
     }
 
-    /// Ends this process when the node was asked to leave and can.
+    /// Starts the shutdown of this process if the node was asked to leave and can do so safely.
     void lookForLeave(@Nullable Snapshot snapshot) {
         if (leaving || leave.askedByForce() == null) {
             return;
@@ -66,12 +66,13 @@ final class OperatorRequests {
                         hasLeft
                                 ? "it has left its cluster"
                                 : "the others have not let it go in time"));
-        // The command that asked runs in this container, which ends with this process.
+        // The requesting command runs in this container, which stops when this process exits. The
+        // command needs time to read the response first.
         Thread.sleep(ANSWER_HEARD_WITHIN);
     }
 
     void lookForRecovery() throws InterruptedException {
-        // A request that was given up must not found a second cluster at some later start.
+        // An abandoned request must not create a second cluster at a later start.
         Boolean forced =
                 recoverEtcd.isWaitedFor(OperatorRequest.RECOVERY_AWAITED)
                         ? recoverEtcd.askedByForce()

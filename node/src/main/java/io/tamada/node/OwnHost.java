@@ -6,7 +6,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
 
-/// The best guess at where others reach this machine, until the node has met itself.
+/// Guesses the address at which other nodes reach this machine. The guess is used until a discovery
+/// handshake with the node itself confirms an address.
 public final class OwnHost {
 
     private OwnHost() {}

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The node's settings as a Patroni YAML file: the agent runs on it, and `tamada list` and
-/// `patronictl -c` find the cluster by it.
+/// Renders the node's settings as a Patroni configuration file. The agent runs with this file, and
+/// `tamada list` and `patronictl -c` use it to find the cluster.
 final class PatroniFile {
 
     private static final String HEAD =
@@ -17,13 +17,13 @@ final class PatroniFile {
             # What is changed here is lost; PATRONI_* variables lie over it.
             """;
 
-    /// The map of system users that may connect over the socket as `postgres` without a password:
-    /// see {@link #hba}.
+    /// The map of system users that may connect over the Unix socket as `postgres` without a
+    /// password. See [#hba].
     private static final String IDENT_MAP = "node";
 
     private PatroniFile() {}
 
-    /// @param host where others reach the node.
+    /// @param host the address at which other nodes reach this node.
     /// @param user the account that the agent runs as.
     static String render(
             ContainerSettings settings,
@@ -89,9 +89,10 @@ final class PatroniFile {
         return Map.of("username", user, "password", password);
     }
 
-    /// `docker exec NODE psql -U postgres` comes over the socket, as root or as the node's own
-    /// user; both could read the password anyway. Everybody else needs one. A volume may bring some
-    /// that are kept in the old form: `md5` takes both forms.
+    /// `docker exec NODE psql -U postgres` connects over the Unix socket, as root or as the node's
+    /// own user. Both could read the password anyway, so only other users must supply one. An
+    /// existing volume may contain MD5 password hashes, and the method `md5` accepts both MD5 and
+    /// SCRAM.
     private static List<String> hba() {
         return List.of(
                 "local all postgres peer map=" + IDENT_MAP,

@@ -7,15 +7,16 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the PostgreSQL cluster can do without this node. The others let it go only when somebody
-/// else leads; this tells an operator before anything is stopped.
+/// Checks whether the PostgreSQL cluster can continue without this node. The other nodes remove it
+/// only when another member is the leader, so this check informs the operator before anything is
+/// stopped.
 final class PostgresLeaveCheck {
 
     private PostgresLeaveCheck() {}
 
-    /// Null when nothing speaks against going.
+    /// Returns the reason why the node must not leave, or null if it may.
     ///
-    /// @param synchronous whether only those may lead whom the `sync` key names.
+    /// @param synchronous whether only the members listed in the `sync` key may become the leader.
     static @Nullable String whyNot(ClusterView view, MemberName self, boolean synchronous) {
         if (view.leader() != null && !view.leader().name().equals(self)) {
             return null;

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The HAProxy of this node: its back ends follow the members without a restart.
+/// Supervises the HAProxy of this node, and updates its backends at run time when the members
+/// change.
 final class ProxyKeeper implements SupervisedProgram, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProxyKeeper.class);
@@ -65,18 +66,19 @@ final class ProxyKeeper implements SupervisedProgram, AutoCloseable {
                                         proxy.writePort(),
                                         proxy.readPort(),
                                         proxy.statisticsPort()));
-        // The log has a line for every connection, and lies beside the data.
+        // HAProxy runs in quiet mode, because a line for every connection would fill this log,
+        // which shares a volume with the data.
         this.companion = new Supervisor(this, volume.resolve("haproxy.log"));
     }
 
-    /// Adopts a HAProxy that runs already, or starts one as soon as there are members.
+    /// Adopts a running HAProxy, or starts one as soon as the cluster has members.
     ProxyKeeper start() throws IOException {
         companion.start();
         companion.keepRunning();
         return this;
     }
 
-    /// Ends HAProxy, and every session through it.
+    /// Stops HAProxy, which closes every session that is routed through it.
     void stop() throws InterruptedException {
         boolean _ = companion.stopWithin(STOPS_WITHIN);
     }
@@ -154,8 +156,8 @@ final class ProxyKeeper implements SupervisedProgram, AutoCloseable {
         return members;
     }
 
-    /// HAProxy looks a name up once, when it starts, and a container's name outlives its address.
-    /// While nobody answers for the name its last address counts.
+    /// Resolves a member's host name. HAProxy resolves a name only at startup, but a container can
+    /// keep its name and get a new address. While the lookup fails, the last known address is used.
     private String lookedUp(String host, boolean isRunning) throws UnknownHostException {
         String last = addresses.get(host);
         try {
@@ -163,7 +165,8 @@ final class ProxyKeeper implements SupervisedProgram, AutoCloseable {
                     Stream.of(InetAddress.getAllByName(host))
                             .map(InetAddress::getHostAddress)
                             .toList();
-            // Sessions go through the address in use, wherever it stands in the answer.
+            // Sessions use the current address, so it is kept as long as DNS returns it in any
+            // position.
             if (last == null || !now.contains(last)) {
                 last = now.getFirst();
                 addresses.put(host, last);
@@ -171,14 +174,14 @@ final class ProxyKeeper implements SupervisedProgram, AutoCloseable {
             return last;
         } catch (UnknownHostException unknown) {
             if (last == null && isRunning) {
-                // A proxy that was adopted knows the address.
+                // An adopted HAProxy already has the address, which must not be overwritten.
                 throw unknown;
             }
             return last == null ? host : last;
         }
     }
 
-    /// Ends the supervision; HAProxy runs on.
+    /// Stops the supervision and leaves HAProxy running.
     @Override
     public void close() {
         companion.close();

@@ -8,14 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The system identifier of a PostgreSQL data directory. It is the first field of
-/// `global/pg_control` in every version, in the machine's byte order. This is asked at every turn,
-/// too often for `pg_controldata`.
+/// Reads the system identifier of a PostgreSQL data directory. In every version, it is the first
+/// field of `global/pg_control`, in the machine's byte order. It is read in every cycle of the
+/// membership loop, which is too often to run `pg_controldata`.
 final class StoredSystem {
 
     private StoredSystem() {}
 
-    /// Null when there are no data.
+    /// Returns null if the directory contains no data.
     static @Nullable String identifier(Path dataDirectory) {
         Path file = dataDirectory.resolve("global").resolve("pg_control");
         try (InputStream in = Files.newInputStream(file)) {
@@ -31,6 +31,7 @@ final class StoredSystem {
         }
     }
 
-    /// There are data, and whose cannot be said: a trace of an earlier life all the same.
+    /// The result for data whose identifier cannot be read. Such data still shows that a cluster
+    /// existed on this node.
     private static final String UNREADABLE = "unknown";
 }

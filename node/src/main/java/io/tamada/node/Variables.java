@@ -14,8 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads environment variables, each of which may also be given as `NAME_FILE`, the path of a file
-/// that holds the value. Collects what is wrong, so that one start reports all of it.
+/// Reads environment variables. Each variable can also be given as `NAME_FILE`, the path of a file
+/// that contains the value. Errors are collected, so that a single start reports all of them.
 final class Variables {
 
     private static final String FILE_SUFFIX = "_FILE";
@@ -28,17 +28,18 @@ final class Variables {
         this.environment = Map.copyOf(environment);
     }
 
-    /// One line each: the variable, what was found, what was expected. Never a secret.
+    /// Returns one line for each error, with the variable, the value found and the value expected.
+    /// The lines never contain a secret.
     List<String> errors() {
         return List.copyOf(errors);
     }
 
-    /// @param found never a secret; a character that nobody would see is named.
+    /// @param found must not contain a secret, and must describe any invisible character.
     void wrong(String name, String found, String expected) {
         errors.add("environment variable " + name + ": found " + found + ", expected " + expected);
     }
 
-    /// The value; null when the variable is absent or empty.
+    /// Returns the value, or null if the variable is unset or empty.
     @Nullable String text(String name) {
         String value = environment.getOrDefault(name, "");
         String file = environment.getOrDefault(name + FILE_SUFFIX, "");
@@ -69,7 +70,8 @@ final class Variables {
         return value == null ? absent : value;
     }
 
-    /// A value that matches a pattern; what it means stands in `expected`.
+    /// Returns the value if it matches the pattern. `expected` describes the pattern in the error
+    /// message.
     @Nullable String matching(String name, String pattern, String expected) {
         String value = text(name);
         if (value != null && !value.matches(pattern)) {
@@ -88,7 +90,8 @@ final class Variables {
         return value == null ? null : new Secret(value);
     }
 
-    /// Stands for an absent one after the error, so that reading can go on.
+    /// If the secret is missing, records an error and returns an empty secret, so that reading can
+    /// continue.
     Secret required(String name, String meaning) {
         int before = errors.size();
         Secret value = secret(name);
@@ -121,7 +124,8 @@ final class Variables {
         return choice(name, absent ? "true" : "false", "true", "false").equals("true");
     }
 
-    /// In lower case; yes and no in their usual spellings count as true and false.
+    /// Returns the value in lower case. The usual spellings of a Boolean are converted to `true`
+    /// and `false`.
     String choice(String name, String absent, String... choices) {
         String value = text(name);
         if (value == null) {
@@ -154,7 +158,7 @@ final class Variables {
         return time;
     }
 
-    /// Parts between commas or blanks.
+    /// Splits the value at commas and white space.
     List<String> list(String name) {
         List<String> parts = new ArrayList<>();
         for (String part : text(name, "").split("[,\\s]+", -1)) {
@@ -165,7 +169,8 @@ final class Variables {
         return parts;
     }
 
-    /// Names or addresses, a port behind them if one is allowed; an IPv6 address in brackets.
+    /// Reads a list of host names or addresses, each with an optional port. An IPv6 address is
+    /// written in brackets.
     List<HostPort> hosts(String name, int absentPort) {
         List<HostPort> hosts = new ArrayList<>();
         for (String part : list(name)) {
@@ -184,7 +189,8 @@ final class Variables {
 
     Path path(String name, String absent) {
         String value = text(name, absent);
-        // Cut off or not, it would be another directory than the one that was meant.
+        // Such a path is rejected, because it may name an unintended directory whether or not it is
+        // trimmed.
         boolean unclean =
                 !value.equals(value.strip()) || value.chars().anyMatch(Character::isISOControl);
         if (!value.startsWith("/") || unclean) {

@@ -22,7 +22,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a node keeps of itself beside the data directory: who it is, and whom it knows.
+/// The files in which a node stores its ID and the last known state of its cluster, next to the
+/// data directory.
 final class VolumeFiles implements NodeFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumeFiles.class);
@@ -37,10 +38,10 @@ final class VolumeFiles implements NodeFiles {
         this.directory = directory;
     }
 
-    /// The node's id, made at the first start and never again.
+    /// Returns the node ID, which is generated at the first start and never changes.
     ///
-    /// @throws IOException when there is no telling who this is; another id would make another
-    ///     node of it.
+    /// @throws IOException if the stored ID cannot be read. A new ID would make this a different
+    ///     node.
     NodeId identity() throws IOException {
         Path file = directory.resolve(IDENTITY);
         String known = DurableFiles.readOrNull(file);

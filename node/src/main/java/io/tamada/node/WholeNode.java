@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What makes a whole node of an agent: its etcd member, and the thread that looks after who
-/// belongs together. It begins before the agent and ends after it.
+/// Runs the components that a node with managed etcd adds to the agent: the etcd member and the
+/// thread of the membership loop. They start before the agent and stop after it.
 final class WholeNode implements NodeServices, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WholeNode.class);
@@ -185,7 +185,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
         thread = Thread.ofPlatform().name("membership").daemon().unstarted(this::run);
     }
 
-    /// Null until the agent has looked for the first time.
+    /// Returns null until the first cycle of the HA loop has completed.
     private @Nullable Snapshot snapshot() {
         SnapshotBoard seen = snapshots;
         return seen == null ? null : seen.latest();
@@ -286,10 +286,11 @@ final class WholeNode implements NodeServices, AutoCloseable {
         }
     }
 
-    /// @return how long the next turn can wait.
+    /// @return the maximum delay before the next cycle.
     private Duration turn() throws InterruptedException {
         try {
-            // First: a node that was away for long asks etcd whether it still belongs there.
+            // The certificate comes first, because a node that was down for a long time needs a
+            // valid one to query etcd about its membership.
             certificates.look(host());
             Duration pause = loop.tick();
             configuration.moved();
@@ -301,7 +302,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
         }
     }
 
-    /// Where others reach this node, as far as that is known.
+    /// Returns the best known address at which other nodes reach this node.
     private String host() {
         NodeAddress known = board.latest().address();
         return known != null
@@ -322,12 +323,12 @@ final class WholeNode implements NodeServices, AutoCloseable {
                 etcd.observe().running());
     }
 
-    /// An operator's request does not wait for the next turn.
+    /// Waits for the next cycle, and handles operator requests in the meantime.
     private void pause(Duration pause, Circumstances before) throws InterruptedException {
         long end = System.nanoTime() + pause.toNanos();
         boolean woken = false;
         while (!woken && !ended && System.nanoTime() - end < 0) {
-            // Before etcd has answered for the first time nobody knows what speaks against leaving.
+            // Until etcd has responded once, it is unknown whether the node can leave safely.
             if (!board.latest().members().isEmpty()) {
                 requests.lookForLeave(snapshot());
             }
@@ -336,10 +337,11 @@ final class WholeNode implements NodeServices, AutoCloseable {
         }
     }
 
-    /// Ends what is beside the agent, after PostgreSQL: leaves the cluster if that is meant, hands
-    /// etcd's leadership over, and ends etcd.
+    /// Stops the node's components after PostgreSQL has stopped. The node leaves the cluster if
+    /// requested, transfers the etcd leadership, and stops etcd.
     ///
-    /// @return false when it was to leave for good, and the others have not let it go.
+    /// @return false if the operator asked the node to leave and the other nodes did not remove it
+    ///     in time.
     boolean stop() throws InterruptedException {
         boolean forGood = requests.isLeaving();
         boolean hasLeft = (forGood || settings.leaveOnStop()) && leave();
@@ -361,11 +363,12 @@ final class WholeNode implements NodeServices, AutoCloseable {
         return hasLeft || !forGood;
     }
 
-    /// @return whether the others have let it go.
+    /// @return whether the other nodes removed this node in time.
     private boolean leave() throws InterruptedException {
         leaves = true;
-        // Before the member key expires, so that the leader does not report a failed member. If
-        // this write fails, the departure is recorded when the node's record is deleted.
+        // The departure is announced before the member key expires, so that the leader does not
+        // report a failed member. If this write fails, the departure is recorded when the node's
+        // record is deleted.
         var _ = departures.announce(name, ANNOUNCE_TIMEOUT);
         long end = System.nanoTime() + LEAVES_WITHIN.toNanos();
         while (System.nanoTime() - end < 0) {
@@ -374,7 +377,7 @@ final class WholeNode implements NodeServices, AutoCloseable {
                 LOG.info("this node has left its cluster");
                 return true;
             }
-            // The usual pace of the loop is for nodes that stay.
+            // The normal interval of the loop is too long for a node that is leaving.
             waker.wake();
             Thread.sleep(TURN_WHILE_LEAVING);
         }

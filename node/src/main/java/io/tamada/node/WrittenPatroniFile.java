@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// The Patroni file of a container, which the node writes whole.
+/// The Patroni configuration file of a container, which the node generates completely.
 final class WrittenPatroniFile implements ConfigurationWriter.Target {
 
     private final ContainerSettings settings;
@@ -20,7 +20,7 @@ final class WrittenPatroniFile implements ConfigurationWriter.Target {
     private final EtcdPlace.Tls tls;
     private final Map<String, String> environment;
 
-    /// @param tls of the nodes' own etcd.
+    /// @param tls the TLS files for the managed etcd.
     WrittenPatroniFile(
             ContainerSettings settings,
             MemberName name,
@@ -32,9 +32,9 @@ final class WrittenPatroniFile implements ConfigurationWriter.Target {
         this.environment = Map.copyOf(environment);
     }
 
-    /// Before the node knows more than its environment.
+    /// Writes the initial file from the environment alone, before node discovery, and loads it.
     ///
-    /// @throws IOException when it cannot be written.
+    /// @throws IOException if the file cannot be written.
     SettingsResult begin(String host) throws IOException {
         NodeSettings.Etcd etcd = settings.node().etcd();
         return renew(
@@ -55,7 +55,8 @@ final class WrittenPatroniFile implements ConfigurationWriter.Target {
         return SettingsReader.read(settings.configuration(), environment);
     }
 
-    /// A link may lead out of a directory that cannot be written, as the image's does.
+    /// Follows a symbolic link, because the link may be in a directory that is not writable, as it
+    /// is in the container image.
     private static Path place(Path file) throws IOException {
         return Files.isSymbolicLink(file)
                 ? file.resolveSibling(Files.readSymbolicLink(file))

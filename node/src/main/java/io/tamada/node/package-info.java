@@ -1,6 +1,6 @@
-/// `tamada node`: the process of a container that is a whole node. It reads environment variables,
-/// writes the agent's configuration, and runs etcd and HAProxy beside the agent. It also answers
-/// operators who want the node to leave.
+/// Implements `tamada node`, the main process of a container with managed etcd. It reads
+/// environment variables, writes the agent's configuration, and runs etcd and HAProxy next to the
+/// agent. It also handles an operator's request to leave the cluster.
 @NullMarked
 package io.tamada.node;
 

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// All addresses of one name. The lookup is a native call that no deadline reaches, so it has a
-/// thread of its own, and there is never a second one while the first still waits.
+/// Resolves all addresses of one DNS name. The lookup is a native call without a timeout, so it
+/// runs on its own thread. A new lookup is never started while the previous one is pending.
 final class AddressLookup {
 
     private final String name;
@@ -33,7 +33,7 @@ final class AddressLookup {
         }
     }
 
-    /// @param endNanos an instant of `System.nanoTime`.
+    /// @param endNanos the deadline, on the scale of `System.nanoTime`.
     LocationAnswer answerBy(long endNanos) {
         if (pending == null) {
             return new Useless(source(), "not asked");

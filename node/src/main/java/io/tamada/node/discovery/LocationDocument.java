@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The answer of `GET /apps/location/NAME`. Strict: one row that cannot be read makes the answer
-/// useless, because what is missing in a list counts as absent.
+/// Parses the response to `GET /apps/location/NAME`. A single invalid row makes the whole response
+/// unusable, because a node that is missing from the list is considered absent.
 final class LocationDocument {
 
-    /// Ten times what the platform allows.
+    /// This is ten times the number of instances that the hosting platform allows.
     private static final int MOST_ROWS = 1000;
 
     private static final int SHOWN = 80;
 
-    /// A host, and perhaps the port of the platform's own API there.
+    /// Matches a host, optionally followed by the port of the hosting platform's own API.
     private static final Pattern ADDRESS =
             Pattern.compile(
                     "\\[([0-9A-Fa-f:.]{2,45})](?::[0-9]{1,5})?"
@@ -38,7 +38,7 @@ final class LocationDocument {
 
     private LocationDocument() {}
 
-    /// Why an answer cannot be used, in words for people.
+    /// Reports why a response cannot be used. The message is meant for the operator.
     static final class UselessException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -47,8 +47,8 @@ final class LocationDocument {
         }
     }
 
-    /// A host that is listed more than once counts once: several nodes may share an address, and
-    /// the later expiry is the one that holds.
+    /// Returns each host once, with its latest expiry time, because several nodes may share an
+    /// address.
     static List<Location> parse(String text, String application) throws UselessException {
         JsonNode root;
         try {
@@ -109,7 +109,8 @@ final class LocationDocument {
         }
     }
 
-    /// It comes from elsewhere: printable, and not too long.
+    /// Makes untrusted text safe for a message by replacing unprintable characters and truncating
+    /// it.
     static String shown(String text) {
         String clean = text.replaceAll("[^ -~]+", " ").strip();
         return clean.length() <= SHOWN ? clean : clean.substring(0, SHOWN) + "...";

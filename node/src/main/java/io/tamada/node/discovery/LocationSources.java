@@ -16,7 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Every source that a node is told of: location APIs first, then names in DNS, then a fixed list.
+/// Queries all configured sources of node discovery. The results are ordered: location APIs, then
+/// DNS names, then the fixed list.
 public final class LocationSources implements Locations {
 
     private static final int OK = 200;
@@ -28,9 +29,10 @@ public final class LocationSources implements Locations {
     private final WebQuestions web = new WebQuestions();
     private final RandomGenerator random = new SecureRandom();
 
-    /// @param apis base URLs; a login in one is sent, never shown.
-    /// @param names whose every address in DNS is a node's.
-    /// @param hosts a fixed list, which counts as one source.
+    /// @param apis the base URLs of the location APIs. Credentials in a URL are sent but never
+    ///     shown.
+    /// @param names DNS names, each of which resolves to addresses of nodes.
+    /// @param hosts a fixed list of hosts, which counts as one source.
     public LocationSources(
             String application, List<URI> apis, List<String> names, List<String> hosts) {
         this.application = application;
@@ -63,8 +65,8 @@ public final class LocationSources implements Locations {
         return answers;
     }
 
-    /// The platform takes the name for a pattern and keeps an answer for half a minute for each
-    /// URL; a query that is new every time gets a new one.
+    /// Builds the request URL. The API treats the name as a regular expression, so the name is
+    /// escaped. The API also caches each URL for 30 seconds, which a random query parameter avoids.
     private String question(URI base) {
         String pattern = application.replaceAll("[.+*?^$(){}|\\[\\]\\\\]", "\\\\$0");
         byte[] fresh = new byte[8];

@@ -1,5 +1,5 @@
-/// Where the nodes of an application may be found: HTTP location APIs, DNS, a fixed list. Every
-/// answer is one source's word, and none is proof.
+/// Discovers the nodes of an application through HTTP location APIs, DNS and a fixed list. Each
+/// result reflects a single source, and no result is authoritative.
 @NullMarked
 package io.tamada.node.discovery;
 

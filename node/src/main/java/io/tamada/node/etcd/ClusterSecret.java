@@ -11,25 +11,26 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What all nodes of a cluster know and nobody else. The key of the cluster's authority follows
-/// from it, so that no node has to be handed a certificate by another.
+/// The secret that only the nodes of a cluster share. The key of the cluster's certificate
+/// authority (CA) is derived from it, so that every node can issue its own certificate.
 ///
-/// @param text at least {@link #SHORTEST} characters, in one line.
-/// @param cluster the cluster's name: the same secret makes other keys in another cluster.
-/// @param signatures of the authority.
+/// @param text a single line of at least [#SHORTEST] characters.
+/// @param cluster the cluster name. The same secret yields different keys in different clusters.
+/// @param signatures the signature algorithm of the CA.
 public record ClusterSecret(String text, String cluster, Signatures signatures) {
 
-    /// The kind of the authority's key.
+    /// The type of the CA key.
     public enum Signatures {
-        /// Signs the same in the same way, so that the authority is one file on all nodes. For etcd
-        /// alone: clients of PostgreSQL bind their passwords to the hash that the server's
-        /// certificate was signed with, and fail where it has none.
+        /// Ed25519 signatures are deterministic, so the CA certificate is identical on all nodes.
+        /// This type is suitable only for etcd. PostgreSQL clients use the hash algorithm of the
+        /// server certificate's signature for channel binding, and fail because Ed25519 names none.
         ED25519("302e020100300506032b657004220420"),
 
-        /// ECDSA with P-256 and SHA-256, for PostgreSQL as well.
+        /// ECDSA with P-256 and SHA-256, which is also suitable for PostgreSQL.
         P256("3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420");
 
-        /// A private key in PKCS #8 up to its 32 octets (RFC 8410, RFC 5915).
+        /// The PKCS #8 encoding that precedes the 32 octets of the private key (RFC 8410, RFC
+        /// 5915).
         private final String prefix;
 
         Signatures(String prefix) {
@@ -39,13 +40,14 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
 
     public static final int SHORTEST = TamadaSettings.Node.MINIMUM_SECRET_LENGTH;
 
-    /// Slow on purpose: a certificate that somebody has seen lets him try secrets at his leisure.
+    /// Key derivation is deliberately slow, because anyone who has seen a certificate can guess
+    /// secrets offline.
     private static final String ROUNDS = "600000";
 
     private static final int SALT_BYTES = 8;
     private static final Pattern KEY = Pattern.compile("key=([0-9A-F]{64})");
 
-    /// For etcd alone.
+    /// Creates a secret whose certificates are suitable only for etcd.
     public ClusterSecret(String text, String cluster) {
         this(text, cluster, Signatures.ED25519);
     }
@@ -65,10 +67,11 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
         }
     }
 
-    /// The authority's private key as PEM, by PBKDF2 with SHA-256: openssl is six times as fast as
-    /// this virtual machine, in which the node would wait for seconds.
+    /// Derives the CA's private key with PBKDF2 and SHA-256, and returns it in PEM format.
+    /// `openssl` is used because it is six times as fast as the JVM, which would take several
+    /// seconds.
     ///
-    /// @throws IOException with a sentence for people.
+    /// @throws IOException with a message for the operator.
     String authorityKey(OpenSsl openssl) throws IOException, InterruptedException {
         Matcher derived =
                 KEY.matcher(
@@ -98,7 +101,7 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
         }
     }
 
-    /// Without the secret.
+    /// Omits the secret.
     @Override
     public String toString() {
         return "ClusterSecret[" + cluster + "]";

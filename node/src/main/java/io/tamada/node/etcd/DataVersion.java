@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which etcd has last run on this member's data. etcd is upgraded one minor version at a time, and
-/// 3.6 trusts a list of members that only 3.5.26 and later have put right
+/// Tracks which etcd version last ran on this member's data. etcd must be upgraded one minor
+/// version at a time, and 3.6 relies on membership data that only 3.5.26 and later repair
 /// (https://etcd.io/docs/latest/upgrades/upgrade_3_6).
 final class DataVersion {
 
@@ -19,7 +19,8 @@ final class DataVersion {
     private static final int TRUSTS_THE_LIST = 6;
     private static final int PUTS_IT_RIGHT = 26;
 
-    /// As etcd writes it into its database, where an older agent has left no note.
+    /// Matches the cluster version in etcd's database, which is used if an older agent did not
+    /// record the version.
     private static final Pattern STORED = Pattern.compile("clusterVersion3\\.(\\d{1,2})\\.");
 
     private static final int BLOCK_BYTES = 1 << 20;
@@ -33,15 +34,15 @@ final class DataVersion {
         this.database = data.resolve("member").resolve("snap").resolve("db");
     }
 
-    /// @param patch -1 when it is not known.
+    /// @param patch -1 if the patch version is unknown.
     private record Last(int minor, int patch) {}
 
     void ranBy(EtcdProgram program) throws IOException {
         boolean _ = DurableFiles.replace(note, program.version() + "\n");
     }
 
-    /// Why this program must not be started on the data; null when it may. An older one is etcd's
-    /// own to judge.
+    /// Returns the reason why this binary must not run on the data, or null if it may. A downgrade
+    /// is left for etcd itself to check.
     @Nullable String whyNot(EtcdProgram program) throws IOException {
         Last last = last();
         if (last == null || program.minor() <= last.minor) {
@@ -73,7 +74,8 @@ final class DataVersion {
         return minor < 0 ? null : new Last(minor, -1);
     }
 
-    /// The cluster's version only rises, and pages of before may still be there.
+    /// Returns the highest minor version in the database, or -1 if there is none. The cluster
+    /// version only increases, and stale pages may still contain earlier values.
     private int stored() throws IOException {
         int highest = -1;
         if (Files.notExists(database)) {

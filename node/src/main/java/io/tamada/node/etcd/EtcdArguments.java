@@ -8,16 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The command line of etcd 3.4 and later for a small cluster.
+/// Builds the command line of etcd 3.4 or later for a small cluster.
 final class EtcdArguments {
 
-    /// Our keys take a few megabytes. etcd refuses writes beyond this, before the disk is full.
+    /// The cluster's keys take a few megabytes. etcd rejects writes beyond this quota, before the
+    /// disk is full.
     static final long QUOTA_BYTES = 512L << 20;
 
-    /// Nobody reads old revisions.
+    /// The retention is short because no client reads old revisions.
     private static final String HISTORY_KEPT = "30m";
 
-    /// So many changes are kept in memory for members that are behind.
+    /// The number of Raft entries that etcd keeps in memory for lagging members.
     private static final int CHANGES_KEPT = 10_000;
 
     private static final int FIRST_WITHOUT_EXPERIMENTS = 6;
@@ -34,7 +35,8 @@ final class EtcdArguments {
         return settings.directory().resolve("data");
     }
 
-    /// What only counts while there are no data.
+    /// Returns the arguments for bootstrapping a cluster. etcd ignores them once the member has
+    /// data.
     List<String> founding(NodeAddress self, String token) {
         return List.of(
                 "--initial-cluster-state=new",
@@ -42,8 +44,8 @@ final class EtcdArguments {
                 "--initial-cluster=" + settings.id() + "=" + peerUrl(self));
     }
 
-    /// What only counts while there are no data. etcd wants to see every member, by the URLs that
-    /// the others know.
+    /// Returns the arguments for joining a cluster, which etcd ignores once the member has data.
+    /// etcd requires every member to be listed with the peer URLs that the cluster has registered.
     List<String> joining(NodeAddress self, List<EtcdMember> members) {
         List<String> known = new ArrayList<>();
         for (EtcdMember member : members) {
@@ -61,8 +63,8 @@ final class EtcdArguments {
                 "--initial-cluster-state=existing", "--initial-cluster=" + String.join(",", known));
     }
 
-    /// @param minor of etcd's version 3.
-    /// @param own addresses of this machine's interfaces.
+    /// @param minor the minor version of etcd 3.
+    /// @param own the addresses of this machine's network interfaces.
     List<String> all(NodeAddress self, int minor, List<String> own) {
         List<String> arguments = new ArrayList<>();
         arguments.add("--name=" + settings.id());
@@ -89,8 +91,8 @@ final class EtcdArguments {
                 arguments.add("--" + side + "trusted-ca-file=" + certificates.authority());
                 arguments.add("--" + side + "client-cert-auth=true");
             }
-            // The certificate proves the secret. Where a connection seems to come from, behind a
-            // container's network, proves nothing.
+            // The certificate proves that the peer knows the secret. The source address of a
+            // connection proves nothing, because a container network may translate it.
             arguments.add(
                     minor < FIRST_WITHOUT_EXPERIMENTS
                             ? "--experimental-peer-skip-client-san-verification=true"
@@ -113,7 +115,8 @@ final class EtcdArguments {
         return url(scheme(), isLoopback(host) ? host : any, self.etcdPeerPort());
     }
 
-    /// In a container the loopback address is plain, so that etcdctl works there as it comes.
+    /// In a container, the loopback listener does not use TLS, so that `etcdctl` works there
+    /// without options.
     List<String> clientListeners(NodeAddress self, List<String> own) {
         int port = self.etcdClientPort();
         if (isLoopback(self.host())) {

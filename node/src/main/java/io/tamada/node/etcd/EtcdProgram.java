@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The program `etcd`, and which version it is.
+/// The path and the version of the `etcd` binary.
 ///
-/// @param minor of version 3.
+/// @param minor the minor version of etcd 3.
 public record EtcdProgram(Path path, int minor, int patch) {
 
     static final Pattern VERSION = Pattern.compile("\\b3\\.(\\d{1,4})\\.(\\d{1,4})");
@@ -22,7 +22,7 @@ public record EtcdProgram(Path path, int minor, int patch) {
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(20);
     private static final String SAID = "etcd Version: ";
 
-    /// @throws IOException with a sentence for people, when there is none that can be used.
+    /// @throws IOException with a message for the operator, if no usable binary is found.
     public static EtcdProgram find(@Nullable String searchPath)
             throws IOException, InterruptedException {
         String directories = searchPath == null ? "" : searchPath + ":";

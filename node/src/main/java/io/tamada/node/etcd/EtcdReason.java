@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Set;
 
-/// Why etcd has ended, read from what it has printed: lines of JSON, the last of which is often not
-/// the reason.
+/// Extracts the reason why etcd exited from its JSON log lines. The last line is often not the one
+/// that gives the reason.
 final class EtcdReason {
 
     private static final Set<String> SEVERE = Set.of("fatal", "panic", "error", "dpanic");

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the leadership of etcd to another member before ours is stopped: an election would cost
-/// seconds in which nobody renews a lease. It is tried once, within a few seconds.
+/// Transfers the etcd leadership to another member before the local member is stopped, because an
+/// election would block lease renewals for several seconds. The transfer is attempted once, and
+/// takes at most a few seconds.
 final class Handover {
 
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
@@ -55,7 +56,8 @@ final class Handover {
         }
     }
 
-    /// Where the member can be asked from here, in the way in which others are asked.
+    /// Returns a URL of the local member that uses the same scheme as the URLs of the other
+    /// members.
     private static @Nullable String ownUrl(@Nullable String listeners) {
         if (listeners == null) {
             return null;

@@ -4,14 +4,16 @@ import io.tamada.core.membership.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// How this node's member of etcd is run.
+/// The settings of this node's etcd member.
 ///
-/// @param directory private to it: data, log, and what was set aside.
-/// @param id the member's name.
-/// @param cluster the application's name; part of the token of a cluster that is founded.
-/// @param heartbeat about the longest time that a packet takes to another node and back.
-/// @param election after so long without a heartbeat another leader is elected.
-/// @param trustsLoopback whether clients there need no certificate. A container has no other users.
+/// @param directory the member's private directory, which holds its data, its log and any data that
+///     was set aside.
+/// @param id the member name.
+/// @param cluster the application name, which is part of the token of a new etcd cluster.
+/// @param heartbeat the heartbeat interval, roughly the longest round-trip time between nodes.
+/// @param election the time without a heartbeat after which a new leader is elected.
+/// @param trustsLoopback whether clients on the loopback address need no certificate. This is safe
+///     in a container, which has no other users.
 public record LocalEtcdSettings(
         Path directory,
         NodeId id,
@@ -24,9 +26,9 @@ public record LocalEtcdSettings(
     private static final long LONGEST_ELECTION_MILLIS = 2500;
     private static final long SHORTEST_HEARTBEAT_MILLIS = 100;
 
-    /// Nobody renews a lease while etcd elects, which takes up to twice the timeout. A quarter of
-    /// the cluster's ttl has to be enough for that, or the death of etcd's leader stops the
-    /// primary.
+    /// Derives the timeouts from the cluster's `ttl`. No lease can be renewed during an etcd
+    /// election, which takes up to twice the election timeout. The election must fit into a quarter
+    /// of `ttl`, or the failure of etcd's leader would stop the primary.
     public static LocalEtcdSettings forTtl(
             Path directory, NodeId id, String cluster, Duration ttl, boolean trustsLoopback) {
         long election =

@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// The data directory of this node's member. It is never deleted, only moved aside.
+/// The data directory of this node's etcd member. Data that is no longer used is moved aside
+/// instead of being deleted, and the latest such copy is kept.
 final class MemberData {
 
     private static final String PROOF = "why-set-aside.txt";
 
-    /// What etcd makes before its log is a few pages large.
+    /// The database that etcd creates before its write-ahead log has only a few pages.
     private static final long LARGEST_BEGINNING = 1 << 20;
 
     private final Path directory;
@@ -25,7 +26,7 @@ final class MemberData {
         this.data = data;
     }
 
-    /// etcd takes itself for a member from its first file of log on.
+    /// Inspects the directory. etcd considers itself a member as soon as its first WAL file exists.
     Disk look() {
         try {
             if (!Files.exists(directory)) {
@@ -41,7 +42,7 @@ final class MemberData {
             if (has(log, "*.wal")) {
                 return Disk.DATA;
             }
-            // A database without its log is what somebody has broken, not a first start.
+            // A snapshot or a large database without a WAL indicates damage, not a first start.
             Path snapshots = data.resolve("member").resolve("snap");
             Path database = snapshots.resolve("db");
             return has(snapshots, "*.snap")
@@ -62,19 +63,19 @@ final class MemberData {
         }
     }
 
-    /// Removes what a first start has left that did not get as far as a log.
+    /// Removes the files of a first start that was interrupted before it created the WAL.
     void clearBeginnings() throws IOException {
         if (look() == Disk.EMPTY) {
             DurableFiles.deleteTree(data);
         }
     }
 
-    /// The data are at their place or aside at every instant, whole.
+    /// Moves the data aside atomically, so that it is always complete in one of the two locations.
     void setAside(String proof) throws IOException {
         Path latest = directory.resolve("set-aside");
         Path next = directory.resolve("set-aside.next");
         if (Files.exists(next)) {
-            // The last time has not come to its end.
+            // The previous call was interrupted, so it is completed first.
             DurableFiles.deleteTree(latest);
             Files.move(next, latest);
         }

@@ -31,24 +31,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificates with which nodes show each other that they have the cluster's secret: the
-/// authority, whose key is the same on every node, and a short-lived key pair of this
-/// node, signed by it, for servers and clients alike.
+/// Manages the certificates with which nodes prove to each other that they know the cluster's
+/// secret. The CA has the same key on every node, and signs a short-lived certificate that this
+/// node uses both as a server and as a client.
 ///
-/// Both files are replaced in one step each. etcd reads them at every handshake, and so do the
-/// agent's connections; nothing has to be restarted.
+/// Each of the two files is replaced atomically. etcd and the agent's connections read them at
+/// every TLS handshake, so a renewal needs no restart.
 public final class NodeCertificates {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
-    /// A machine that was off for longer makes itself another one when it starts.
+    /// A machine that was down for longer than this issues a new certificate when it starts.
     static final Duration LIFETIME = Duration.ofDays(10);
 
-    /// So much is left, at least, while the node runs: time to notice that renewing fails.
+    /// A certificate is renewed when less than this time remains, which leaves time to notice that
+    /// renewals fail.
     static final Duration RENEWED_BEFORE = Duration.ofDays(7);
 
-    /// Clocks differ: a certificate that begins now is not valid yet on a node whose clock is
-    /// behind.
+    /// Certificates are backdated by this time, so that they are also valid on a node whose clock
+    /// is behind.
     private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
 
     private static final DateTimeFormatter ASN1 =
@@ -94,10 +95,11 @@ public final class NodeCertificates {
     private final InstantSource clock;
     private final String openssl;
 
-    /// Derived when it is first needed: that takes a while.
+    /// The key is derived on first use, because the derivation is slow.
     private @Nullable String authorityKey;
 
-    /// @param directory private to this; made when it is missing.
+    /// @param directory a directory for the exclusive use of this class, which is created if it is
+    ///     missing.
     public NodeCertificates(Path directory, ClusterSecret secret, InstantSource clock) {
         this(directory, secret, clock, "openssl");
     }
@@ -120,20 +122,21 @@ public final class NodeCertificates {
                 && validity.equals(LIFETIME.plus(CLOCKS_DIFFER));
     }
 
-    /// PEM of the authority, whom to trust.
+    /// Returns the path of the CA certificate, in PEM format.
     public Path authority() {
         return directory.resolve("authority.pem");
     }
 
-    /// PEM of this node's certificate and its private key, in one file so that they always fit.
+    /// Returns the path of the PEM file with this node's certificate and private key. They share
+    /// one file so that they always match.
     public Path identity() {
         return directory.resolve("node.pem");
     }
 
-    /// Another key that only those have who have the secret; it costs nothing once the certificates
-    /// have been looked at.
+    /// Derives another key from the secret. [#renew] must have been called first, and this
+    /// derivation is then fast.
     ///
-    /// @param purpose in words; each has a key of its own.
+    /// @param purpose a label. Each label yields a different key.
     public synchronized byte[] keyFor(String purpose) {
         String known = authorityKey;
         if (known == null) {
@@ -148,7 +151,8 @@ public final class NodeCertificates {
         }
     }
 
-    /// Whether others take the certificate that is there now. Costs no work with the secret.
+    /// Returns whether the current certificate is within its validity period and is signed by the
+    /// CA on disk. This check does not need the slow key derivation.
     public boolean areValid() {
         try {
             X509Certificate own = read(identity());
@@ -160,14 +164,15 @@ public final class NodeCertificates {
         }
     }
 
-    /// As [#renew], for every address of this machine.
+    /// Calls [#renew] with every address of this machine.
     ///
-    /// @param host where others reach this node.
+    /// @param host the address at which other nodes reach this node.
     public boolean renewFor(String host) throws IOException, InterruptedException {
         return renew(addresses(host));
     }
 
-    /// As [#renewFor(String)], and replaces the additional names for this and every later renewal.
+    /// Works like [#renewFor(String)], and also replaces the additional names for this and every
+    /// later renewal.
     public synchronized boolean renewFor(String host, AdditionalNames additional)
             throws IOException, InterruptedException {
         AdditionalNames before = additionalNames();
@@ -190,11 +195,11 @@ public final class NodeCertificates {
         return names;
     }
 
-    /// Makes what is missing, what ends soon, and what lacks one of these names.
+    /// Issues a certificate if the current one is missing, expires soon, or lacks one of the names.
     ///
-    /// @param hosts names and addresses under which this node is reached.
-    /// @return whether something was made.
-    /// @throws IOException with a sentence for people; the files are as they were.
+    /// @param hosts the names and addresses at which this node is reached.
+    /// @return whether a certificate was issued.
+    /// @throws IOException with a message for the operator. The existing certificate is kept.
     public synchronized boolean renew(Collection<String> hosts)
             throws IOException, InterruptedException {
         List<String> names = new ArrayList<>(hosts);
@@ -205,7 +210,7 @@ public final class NodeCertificates {
         return renew(names, /* force= */ false);
     }
 
-    /// @param force whether to replace a certificate that is still good.
+    /// @param force whether to replace a certificate that needs no renewal.
     private boolean renew(Collection<String> hosts, boolean force)
             throws IOException, InterruptedException {
         Set<String> names = new TreeSet<>(OF_EVERY_NODE);
@@ -232,7 +237,7 @@ public final class NodeCertificates {
         Files.writeString(work.resolve("conf"), CONFIGURATION + alternatives(names));
         Files.writeString(work.resolve("index"), "");
         Files.writeString(work.resolve("serial"), "01\n");
-        // The same dates and number on every node.
+        // The CA certificate has the same validity period and serial number on every node.
         String _ = tool.run(key, "req -new -config conf -key /dev/stdin -out ca.csr");
         String _ =
                 tool.run(
@@ -283,7 +288,8 @@ public final class NodeCertificates {
         Files.setPosixFilePermissions(authority(), PosixFilePermissions.fromString("rw-r--r--"));
     }
 
-    /// Whether the authority on disk has this one's key: it may sign itself otherwise each time.
+    /// Returns whether the CA certificate on disk has the same key as the generated one. Only the
+    /// keys are compared, because the self-signature may differ each time.
     private boolean isAuthority(Path made) {
         try {
             return read(authority()).getPublicKey().equals(read(made).getPublicKey());
@@ -309,15 +315,15 @@ public final class NodeCertificates {
         return host.indexOf(':') >= 0 || host.matches("[0-9]+(\\.[0-9]+){3}");
     }
 
-    /// Whether the certificate on disk is signed by the authority there, has all these names, and
-    /// lasts.
+    /// Returns whether the certificate on disk is signed by the CA on disk, contains all the names,
+    /// and is not due for renewal.
     private boolean isGood(Set<String> names) {
         try {
             X509Certificate own = read(identity());
             PublicKey authority = read(authority()).getPublicKey();
             own.verify(authority);
             Instant now = clock.instant();
-            // A certificate that was made while the clock was ahead is not valid yet.
+            // A certificate that was issued while the clock was ahead is not valid yet.
             return own.getNotAfter().toInstant().isAfter(now.plus(RENEWED_BEFORE))
                     && !own.getNotBefore().toInstant().isAfter(now)
                     && namesOf(own).containsAll(canonical(names));
@@ -343,7 +349,7 @@ public final class NodeCertificates {
         return canonical(names);
     }
 
-    /// An IPv6 address has many notations.
+    /// Normalizes names for comparison, because an IPv6 address has several notations.
     private static Set<String> canonical(Collection<String> names) throws IOException {
         Set<String> canonical = new HashSet<>();
         for (String name : names) {

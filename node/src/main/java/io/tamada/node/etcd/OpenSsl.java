@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs the program `openssl` in a directory. What is secret goes in by its standard input, never
-/// as an argument, which everybody on the machine could read.
+/// Runs `openssl` in a working directory. Secrets are passed on standard input and never as
+/// arguments, which every user of the machine could read.
 final class OpenSsl {
 
     private static final Duration LONGEST = Duration.ofSeconds(30);
@@ -25,9 +25,9 @@ final class OpenSsl {
         this.directory = directory;
     }
 
-    /// @param arguments with a space between them, and in none of them.
-    /// @return what it has printed, errors and all; a few lines at most.
-    /// @throws IOException with a sentence for people, when the program is missing or has failed.
+    /// @param arguments the arguments, separated by spaces. An argument cannot contain a space.
+    /// @return the combined standard output and standard error, which must not exceed a few lines.
+    /// @throws IOException with a message for the operator, if the binary is missing or fails.
     String run(String input, String arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(program);
@@ -48,7 +48,7 @@ final class OpenSsl {
         try (OutputStream in = process.getOutputStream()) {
             in.write(input.getBytes(StandardCharsets.UTF_8));
         } catch (IOException closed) {
-            // It has ended before it has read all; its exit code says why.
+            // The process exited before it read all input. Its exit code is checked below.
         }
         if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
             PosixKill.Sent _ = PosixKill.signal(process.pid(), PosixKill.SIGKILL);

@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// The addresses of this machine's interfaces, or of the container's, the loopback ones left out.
+/// Lists the addresses of the network interfaces of this machine or container, except loopback and
+/// link-local addresses.
 final class OwnAddresses {
 
     private OwnAddresses() {}
 
-    /// @param host where others reach this node: of the IPv6 addresses only this one counts,
-    ///     because others of them change by the day.
+    /// @param host the address at which other nodes reach this node. It is the only IPv6 address
+    ///     that is included, because temporary IPv6 addresses change daily.
     static List<String> all(String host) {
         List<String> addresses = new ArrayList<>();
         try {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's member of etcd: what is wanted of it, and how it is started on the data that are
-/// there. A [Supervisor] keeps its process running.
+/// Holds the desired state of this node's etcd member, and decides how to start the member on the
+/// existing data. A [Supervisor] keeps the process running.
 public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedEtcd.class);
@@ -33,24 +33,24 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     private final Handover handover;
     private final Supervisor companion;
 
-    /// Where others reach the member; null until somebody has said it.
+    /// The address at which other nodes reach the member. It is null until a start is requested.
     private @Nullable NodeAddress self;
 
-    /// Arguments that count only while there are no data.
+    /// The arguments that apply only while the member has no data.
     private List<String> initial = List.of();
 
     private Disk disk;
 
-    /// The next start makes the member the only one of its cluster.
+    /// Whether the next start makes the member the only member of its cluster.
     private boolean alone;
 
-    /// The member is a learner, and has to be promoted before that start.
+    /// Whether the member is a learner that must be promoted before that start.
     private boolean promote;
 
     private @Nullable EtcdProgram program;
 
-    /// @param certificates null for an etcd without any, on a network that nobody else is in.
-    /// @param cluster the etcd cluster, by whom leadership is handed over before a stop.
+    /// @param certificates null if etcd runs without TLS, which is safe only on a private network.
+    /// @param cluster the client that transfers the etcd leadership before a stop.
     public SupervisedEtcd(
             LocalEtcdSettings settings,
             @Nullable NodeCertificates certificates,
@@ -65,9 +65,9 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         this.companion = new Supervisor(this, settings.directory().resolve("etcd.log"));
     }
 
-    /// Adopts the process that an agent before this one has left, and begins to look after it.
+    /// Adopts a process that a previous agent left running, and starts the supervision.
     ///
-    /// @throws IOException when the processes of this machine cannot be seen.
+    /// @throws IOException if the processes of this machine cannot be listed.
     public SupervisedEtcd start() throws IOException {
         companion.start();
         return this;
@@ -81,8 +81,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     @Override
     public void found(NodeAddress self) {
-        // A token of its own makes a cluster id of its own: nobody takes this cluster for one that
-        // was founded here before.
+        // A random token yields a unique cluster ID, so that this cluster cannot be mistaken for
+        // one that was bootstrapped here earlier.
         byte[] random = new byte[8];
         ThreadLocalRandom.current().nextBytes(random);
         begin(
@@ -122,18 +122,18 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         companion.stop();
     }
 
-    /// As [#stop], and waits for the end.
+    /// Works like [#stop], and waits for the process to exit.
     ///
-    /// @return whether no process is left.
+    /// @return whether the process has exited.
     public boolean stopWithin(Duration timeout) throws InterruptedException {
         return companion.stopWithin(timeout);
     }
 
-    /// Makes our member the only one of its cluster, on the data that it has, whatever the others
-    /// may say: for a person who knows that a majority is lost. It is started anew for that.
+    /// Restarts the local member on its existing data as the only member of its cluster, regardless
+    /// of the other members. This is for an operator who knows that the majority is lost.
     ///
-    /// @param learner whether the member has no vote yet.
-    /// @return false when no member is meant to run here.
+    /// @param learner whether the member is a learner.
+    /// @return false if no member is supposed to run on this node, or the member has no data.
     public synchronized boolean standAlone(boolean learner) {
         if (!companion.isWanted() || disk != Disk.DATA) {
             return false;
@@ -190,8 +190,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         return running == null || address == null ? null : whyRestart(running, address);
     }
 
-    /// Null when the process is as it should be. New addresses of the machine are no reason:
-    /// bridges for containers come and go.
+    /// Returns the reason to restart the process, or null if there is none. A new address of the
+    /// machine is not a reason, because container bridges are created and removed frequently.
     private @Nullable String whyRestart(SupervisedProcess running, NodeAddress address) {
         if (!arguments.clientUrl(address).equals(running.argument("advertise-client-urls"))) {
             return "the node's address has changed";
@@ -245,7 +245,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         }
         synchronized (this) {
             if (alone) {
-                // Once: a second time it would cut away those who have joined since.
+                // The option is used only once, because a second use would remove the members that
+                // have joined in the meantime.
                 alone = false;
                 if (promote) {
                     LearnerPromotion.promote(arguments.data());
@@ -267,7 +268,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         return EtcdReason.of(printed);
     }
 
-    /// Ends the supervision; etcd runs on.
+    /// Stops the supervision and leaves etcd running.
     @Override
     public void close() {
         companion.close();

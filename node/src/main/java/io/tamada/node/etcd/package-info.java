@@ -1,5 +1,5 @@
-/// This node's own member of etcd: its command line, its data, its certificates. A companion
-/// program like others, except that it is told whether to found a cluster or to join one.
+/// Manages this node's etcd member: its command line, its data and its certificates. The member is
+/// a supervised child process that is also told whether to bootstrap a cluster or to join one.
 @NullMarked
 package io.tamada.node.etcd;
 
