@@ -13,18 +13,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Members that were there and are not any more: an agent that is gone leaves no key, and a list of
-/// keys shows nothing in its place. Members that have left the cluster are not among them.
+/// Finds former members that are missing. The key of a stopped agent disappears, so the member keys
+/// alone do not show them. Members that have left the cluster on purpose are excluded.
 public final class AbsentMembers {
 
-    /// Who led longer ago and is not there was taken away on purpose.
+    /// A missing member whose last term as leader is older than this is assumed to have been
+    /// removed.
     private static final Duration LED_LATELY = Duration.ofDays(7);
 
     private AbsentMembers() {}
 
-    /// What is left of each, by its name or, where only that is known, the name of its slot.
+    /// Returns the evidence for each missing member, keyed by its name or, if only its replication
+    /// slot is known, by the slot's name.
     ///
-    /// @param terms who has led, the newest last.
+    /// @param terms the recorded leader terms, the newest last.
     public static SortedMap<String, String> of(
             ClusterView view, List<LeaderTerm> terms, Instant now) {
         SortedMap<String, String> absent = new TreeMap<>();

@@ -21,7 +21,7 @@ public abstract class ControlCommand extends StoreCommand {
             description = "Ask nothing.")
     protected boolean force;
 
-    /// What a command works on.
+    /// The cluster that a command acts on, and the client for its members.
     public record Place(String scope, StoreSettings settings, MemberApi api, ClusterView view) {
 
         public @Nullable Member leader() {
@@ -36,7 +36,7 @@ public abstract class ControlCommand extends StoreCommand {
             return member;
         }
 
-        /// The cluster as it is now.
+        /// Reads the current state of the cluster.
         public ClusterView look() throws StoreOptions.Failure {
             return ControlCommand.look(settings, scope);
         }
@@ -45,7 +45,7 @@ public abstract class ControlCommand extends StoreCommand {
             return view.config() != null && view.config().pause();
         }
 
-        /// The leader first: what it does, the others hear of.
+        /// Returns all members, the leader first, because the others learn of the leader's changes.
         public List<Member> everybody() {
             Member leader = leader();
             List<Member> all = new ArrayList<>(view.members());
@@ -57,7 +57,8 @@ public abstract class ControlCommand extends StoreCommand {
         }
     }
 
-    /// Asks one member after the other, until one answers, and says who does not.
+    /// Sends the request to one member after another until one responds, and warns about each
+    /// member that does not.
     protected MemberApi.Answer askAny(
             Place place, List<Member> members, String method, String path, String body) {
         return place.api().askAny(members, method, path, body, this::warn);
@@ -89,7 +90,8 @@ public abstract class ControlCommand extends StoreCommand {
         return StoreOptions.read(settings, scope).view();
     }
 
-    /// Those that have the role and, where names are given, one of these; after the table of all.
+    /// Prints the table of all members, then returns those that have the role and, if `names` is
+    /// not empty, one of the names.
     protected List<Member> members(Place place, RoleChoice role, List<String> names)
             throws StoreOptions.Failure {
         List<Member> having = role.among(place.view());
@@ -117,9 +119,10 @@ public abstract class ControlCommand extends StoreCommand {
         return String.join(", ", members.stream().map(member -> member.name().value()).toList());
     }
 
-    /// Goes on only when that is wanted.
+    /// Prompts for confirmation unless `--force` is given, and aborts the command if it is
+    /// declined.
     ///
-    /// @param no what is said when it is not.
+    /// @param no the error message for that case.
     protected void confirm(String question, String no) throws StoreOptions.Failure {
         if (!force && !dialogue().confirm(question)) {
             throw new StoreOptions.Failure(1, no);
@@ -134,7 +137,7 @@ public abstract class ControlCommand extends StoreCommand {
         }
     }
 
-    /// @return whether all went well.
+    /// @return whether the request succeeded.
     protected boolean report(String action, Member member, MemberApi.Answer answer) {
         print(
                 (answer.isGood()

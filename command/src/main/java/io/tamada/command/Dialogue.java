@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Questions to the one who types, laid out as patronictl does: scripts answer them.
+/// Prompts the user. The prompts have patronictl's format, because scripts answer them.
 public final class Dialogue {
 
     private final PrintWriter out;
@@ -18,7 +18,7 @@ public final class Dialogue {
         this.in = in;
     }
 
-    /// Whether a person looks at what is printed: then, and only then, there may be colours.
+    /// Whether the output goes to a terminal. Colours may be used only in that case.
     public static boolean isTerminal() {
         return terminal() != null;
     }
@@ -29,9 +29,9 @@ public final class Dialogue {
         return console != null && console.isTerminal() ? console : null;
     }
 
-    /// Asks for a line.
+    /// Prompts for a line of input.
     ///
-    /// @param usual what an empty line stands for; null when an answer is needed.
+    /// @param usual the default for an empty line; null if an answer is required.
     public String ask(String question, @Nullable String usual) throws StoreOptions.Failure {
         while (true) {
             show(question + (usual == null ? "" : " [" + usual + "]") + ": ");
@@ -45,7 +45,7 @@ public final class Dialogue {
         }
     }
 
-    /// Asks for a line that is not shown while it is typed.
+    /// Prompts for a line of input without echoing it.
     public String secret(String question) throws StoreOptions.Failure {
         Console console = terminal();
         if (console == null) {
@@ -58,7 +58,7 @@ public final class Dialogue {
         return new String(typed);
     }
 
-    /// Asks yes or no; no is what an empty line stands for.
+    /// Prompts for yes or no. An empty line means no.
     public boolean confirm(String question) throws StoreOptions.Failure {
         while (true) {
             show(question + " [y/N]: ");

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The servers that the packages of Debian and Ubuntu start when the machine boots.
+/// Finds the PostgreSQL servers that the Debian and Ubuntu packages start at boot.
 public final class DistributionServers {
 
     public static final Path USUAL = Path.of("/etc/postgresql");
 
-    /// The line in `start.conf` that asks for it.
+    /// Matches the line in `start.conf` that enables the start at boot.
     public static final String AUTO = "(?m)^[ \\t]*auto\\b";
 
     private DistributionServers() {}
@@ -28,7 +28,7 @@ public final class DistributionServers {
         return has(startFile(configuration), AUTO);
     }
 
-    /// The `start.conf` of each that would run on an agent's data, or take its port.
+    /// Returns the `start.conf` of each server that would use the agent's data or its port.
     public static List<Path> inTheWay(Path all, PostgresqlSettings agent) {
         String samePort = "(?m)^\\s*port\\s*=?\\s*'?" + agent.listen().port() + "\\b";
         try (Stream<Path> found = Files.walk(all, 2)) {

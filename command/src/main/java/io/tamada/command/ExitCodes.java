@@ -1,9 +1,9 @@
 package io.tamada.command;
 
-/// What the commands end with beside 0, all is well, and 1, it did not work.
+/// The exit codes of the commands other than 0 (success) and 1 (failure).
 public final class ExitCodes {
 
-    /// The command line or a file has a mistake, which the output names.
+    /// The command line or a file contains an error, which the output describes.
     public static final int BAD_CONFIGURATION = 2;
 
     private ExitCodes() {}

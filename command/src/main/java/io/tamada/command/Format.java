@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// How rows are written. Empty cells are left out where each cell carries its name.
+/// The output formats for rows. Formats that label each cell can omit empty cells.
 public enum Format {
     PRETTY,
     TOPOLOGY,
@@ -26,7 +26,7 @@ public enum Format {
     YAML,
     YML;
 
-    /// For help and completion; the tree of `topology` is a command of its own.
+    /// The values for help and completion. They exclude `topology`, which is a separate command.
     public static final class Words implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -58,7 +58,7 @@ public enum Format {
         return this == PRETTY || this == TOPOLOGY;
     }
 
-    /// @param rows text, numbers, or maps (which are written as YAML where this is a table).
+    /// @param rows the cells, which are text, numbers or maps. Tables show a map as YAML.
     public String write(
             String title,
             List<String> columns,
@@ -112,7 +112,7 @@ public enum Format {
         return all;
     }
 
-    /// With a space after each comma and colon, as Python writes it.
+    /// Writes JSON with a space after each comma and colon, as Python does.
     public static String json(@Nullable Object value) {
         return switch (value) {
             case null -> "null";

@@ -2,7 +2,7 @@ package io.tamada.command;
 
 import picocli.CommandLine.Option;
 
-/// The option of a command that prints rows.
+/// The `--format` option of the commands that print rows.
 public final class FormatOption {
 
     @Option(

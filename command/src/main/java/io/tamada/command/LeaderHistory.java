@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Who has led, as the leaders themselves have left it in etcd.
+/// Reads the history of leader terms, which the leaders record in etcd.
 public final class LeaderHistory {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -25,7 +25,7 @@ public final class LeaderHistory {
                 .toList();
     }
 
-    /// The rule and what made it match, in one line.
+    /// Returns the message of the rule and the reason why it matched, on one line.
     public static String reason(LeaderTerm.Turn turn) {
         return turn.sentence() + (turn.because().isEmpty() ? "" : " (" + turn.because() + ")");
     }

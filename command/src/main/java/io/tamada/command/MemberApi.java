@@ -28,23 +28,24 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Sends commands to the API of members.
+/// Sends requests to the REST API of the members.
 public final class MemberApi {
 
     private static final Duration CONNECT = Duration.ofSeconds(5);
 
-    /// What they do without waiting for anything is there at once. One that takes longer hangs, and
-    /// drops what it was told when it finds the connection closed.
+    /// The timeout for requests that a member answers without waiting for anything. A member that
+    /// takes longer is hung, and it discards the request when it finds the connection closed.
     private static final Duration AT_ONCE = Duration.ofSeconds(10);
 
-    /// A restart may take as long as recovery does.
+    /// The timeout for requests that wait for a result. A restart can take as long as recovery
+    /// does.
     private static final Duration RESULT = Duration.ofMinutes(10);
 
-    /// What is answered when it has been carried out.
+    /// The paths that respond only after the operation has finished.
     private static final Set<String> WITH_RESULT = Set.of("/restart", "/switchover", "/failover");
 
-    /// @param status zero when nobody has answered; then `text` says why.
-    /// @param mayBeDone whether, unanswered, it may have been carried out all the same.
+    /// @param status zero if there was no response; `text` then gives the reason.
+    /// @param mayBeDone whether a request without a response may still have been carried out.
     public record Answer(int status, String text, boolean mayBeDone) {
 
         public Answer(int status, String text) {
@@ -55,7 +56,7 @@ public final class MemberApi {
             return status >= 200 && status < 300;
         }
 
-        /// The JSON object that was answered; null for anything else.
+        /// Returns the body as a JSON object, or null if it is not one.
         public @Nullable ObjectNode json() {
             return Body.parse(text);
         }
@@ -70,7 +71,7 @@ public final class MemberApi {
         this(settings, AT_ONCE);
     }
 
-    /// @param patience for what is there at once.
+    /// @param patience the timeout for requests that a member answers immediately.
     public MemberApi(StoreSettings settings, Duration patience) throws StoreOptions.Failure {
         this.patience = patience;
         this.resultTimeout = RESULT;
@@ -92,7 +93,7 @@ public final class MemberApi {
         this.resultTimeout = resultTimeout;
     }
 
-    /// For a request that the member may postpone by this time.
+    /// Returns a client for requests that the member may postpone by up to `time`.
     public MemberApi waitingLonger(Duration time) {
         return new MemberApi(this, resultTimeout.plus(time));
     }
@@ -122,17 +123,17 @@ public final class MemberApi {
         }
     }
 
-    /// The member whose file this is.
+    /// Returns the member that these settings configure.
     public static Member of(AgentSettings agent) {
         return Member.at(agent.name(), SettingsMapping.profile(agent, "").apiUrl());
     }
 
-    /// Asks for a document, which is there at once.
+    /// Requests a document that the member returns immediately.
     public Answer get(Member member, String path) {
         return send(member, "GET", path, "", patience);
     }
 
-    /// Before a wait for a result, the member is asked whether it answers at all.
+    /// Sends a request. Before a long wait for a result, it checks that the member responds at all.
     public Answer send(Member member, String method, String path, String body) {
         if (!method.equals("POST") || !WITH_RESULT.contains(path)) {
             return send(member, method, path, body, patience);
@@ -143,10 +144,10 @@ public final class MemberApi {
                 : send(member, method, path, body, resultTimeout);
     }
 
-    /// Asks one member after the other, until one answers. A command that may have been carried out
-    /// is given to nobody else, unless it does no harm twice.
+    /// Sends the request to one member after another until one responds. A POST request that may
+    /// have been carried out is not sent to another member, because it is not idempotent.
     ///
-    /// @param passedOver told of each that has not answered.
+    /// @param passedOver receives a message for each member that is skipped.
     public Answer askAny(
             List<Member> members,
             String method,

@@ -20,10 +20,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The members of one cluster as rows of a table, in the words and columns of patronictl.
+/// Formats the members of one cluster as a table with patronictl's columns and terms.
 public final class MemberRows {
 
-    /// The port of a connection URL that names none.
+    /// The default port of a connection URL.
     public static final int POSTGRES_PORT = 5432;
 
     private static final long MEGABYTE = 1024L * 1024;
@@ -132,7 +132,7 @@ public final class MemberRows {
         return cells;
     }
 
-    /// When, and below which version.
+    /// Describes the time of a scheduled restart and its version condition.
     private static String planned(String json) {
         ObjectNode plan = Body.parse(json);
         if (plan == null) {
@@ -143,8 +143,8 @@ public final class MemberRows {
                 + (version.isEmpty() ? "" : " if version < " + version);
     }
 
-    /// What it has received and replayed. A member below Patroni 4.1 says the higher of the two
-    /// only, which is what it has received while it streams.
+    /// Adds the received and replayed WAL positions. Patroni before 4.1 reports only the higher of
+    /// the two, which is the received position while the member is streaming.
     private void positions(Member member, Map<String, Object> cells) {
         Lsn received = known(member.receivedLocation());
         Lsn replayed = known(member.replayedLocation());
@@ -161,7 +161,7 @@ public final class MemberRows {
         return Lsn.ZERO.equals(position) ? null : position;
     }
 
-    /// In megabytes. Half a one is rounded to the even neighbour, as Python rounds.
+    /// Adds a position and its lag in megabytes. The lag is rounded half to even, as in Python.
     private void position(String what, @Nullable Lsn position, Map<String, Object> cells) {
         if (position == null) {
             cells.put(what + " LSN", "unknown");
@@ -196,7 +196,7 @@ public final class MemberRows {
         };
     }
 
-    /// Ports are shown where one is unusual, or two members share a host.
+    /// Ports are shown if one is not the default or if two members share a host.
     private static boolean portsMatter(List<Member> members) {
         List<HostPort> hosts =
                 members.stream()
@@ -217,8 +217,8 @@ public final class MemberRows {
         };
     }
 
-    /// The leader first, below each member those that copy from it. A ring of members that name
-    /// each other hangs on nothing and comes last.
+    /// Orders the members as a tree: the leader comes first, and each member is followed by those
+    /// that replicate from it. Members whose `replicatefrom` tags form a cycle come last.
     private List<Member> topology(List<Member> members, Map<String, String> shown) {
         List<Member> order = new ArrayList<>();
         List<Member> left = new ArrayList<>(members);
@@ -268,7 +268,8 @@ public final class MemberRows {
         shown.put(name, "  ".repeat(level - 1) + "+ " + name);
     }
 
-    /// Whom it copies from by its tag; empty for the leader.
+    /// Returns the member's upstream according to its `replicatefrom` tag. An empty string means
+    /// that it replicates from the leader.
     private static String source(Member member) {
         Object source = member.tags().all().get("replicatefrom");
         return source == null || source.equals(member.name().value()) ? "" : source.toString();

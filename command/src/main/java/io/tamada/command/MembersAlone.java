@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster without its store: the members that an agent has recorded beside its data, and what
-/// these say. On the night when etcd is away that is all there is.
+/// Describes a cluster while etcd is unavailable. The only sources are then the member list that an
+/// agent has recorded next to its data directory and the responses of those members.
 public final class MembersAlone {
 
     private MembersAlone() {}
 
-    /// The members that the agent of this node knows, itself among them; null where the file is no
-    /// agent's.
+    /// Returns the members that this node's agent knows, including itself, or null if the
+    /// configuration file is not an agent's.
     public static @Nullable List<Member> of(StoreOptions store) {
         AgentSettings agent = store.agent();
         if (agent == null) {
@@ -47,10 +47,10 @@ public final class MembersAlone {
         return members;
     }
 
-    /// The same for a command that has failed to read the store.
+    /// Returns the known members for a command that has failed to read the DCS.
     ///
-    /// @throws StoreOptions.Failure `failure`, when it is of another kind or the file is no
-    /// agent's.
+    /// @throws StoreOptions.Failure if `failure` has another cause than an unreachable DCS, or if
+    ///     the configuration file is not an agent's.
     public static List<Member> after(StoreOptions.Failure failure, StoreOptions store)
             throws StoreOptions.Failure {
         if (!failure.isOfStore) {
@@ -63,7 +63,7 @@ public final class MembersAlone {
         return members;
     }
 
-    /// What to do where that is not enough.
+    /// Adds a hint to the failure that explains how to run the command without etcd.
     private static StoreOptions.Failure needsAgentsFile(StoreOptions.Failure failure) {
         return new StoreOptions.Failure(
                 failure.code,
@@ -72,15 +72,16 @@ public final class MembersAlone {
                         + " events --file reads its own disk.");
     }
 
-    /// What stands above everything that is shown.
+    /// Returns the warning that precedes the command's output.
     public static String header(StoreOptions.Failure failure, StoreOptions store) {
         return MajorityAdvice.appendedTo(failure, store)
                 + "\nWhat follows is from the members that answer, and may be old. No leader is elected while etcd is unavailable.\n\n";
     }
 
-    /// As if the store were there: the one of whom it is said that it leads, by itself first.
+    /// Builds a cluster view without the DCS. The leader is a member that reports itself as the
+    /// leader or, failing that, the member that another one names.
     ///
-    /// @param said what members answer to `/why`.
+    /// @param said the members' responses to `/why`.
     public static ClusterView view(List<Member> members, Map<String, JsonNode> said) {
         return ClusterView.EMPTY
                 .with()
@@ -90,8 +91,8 @@ public final class MembersAlone {
                 .build();
     }
 
-    /// Terms as a member shows them, of the one that shows the newest. They have no epoch there:
-    /// their place in the list stands for it.
+    /// Returns the leader terms of the member that reports the newest term. The responses contain
+    /// no epochs, so the position in the list is used instead.
     public static List<LeaderTerm> terms(Map<String, JsonNode> said) {
         JsonNode longest = null;
         String newest = "";

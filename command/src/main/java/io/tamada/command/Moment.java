@@ -10,7 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/// When something is to happen, as people write it.
+/// Parses and formats the times of scheduled operations.
 public final class Moment {
 
     private static final DateTimeFormatter STAMP =
@@ -18,16 +18,16 @@ public final class Moment {
 
     private Moment() {}
 
-    /// In ISO 8601 with a zone.
+    /// Converts the user's input to ISO 8601 with a UTC offset.
     ///
-    /// @param zone of a time that names none.
-    /// @return null for now.
+    /// @param zone the time zone for input that specifies none.
+    /// @return null if the input means now.
     public static @Nullable String parse(@Nullable String text, ZoneId zone)
             throws StoreOptions.Failure {
         if (text == null || text.isBlank() || text.strip().equals("now")) {
             return null;
         }
-        // A time of the day alone is of today, as to patronictl.
+        // As in patronictl, a time without a date refers to today.
         String whole =
                 text.strip().matches("\\d{1,2}:\\d{2}.*") ? LocalDate.now(zone) + " " + text : text;
         MomentText moment = MomentText.parse(whole);
@@ -45,7 +45,7 @@ public final class Moment {
         return DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ssxxx").format(time);
     }
 
-    /// To the millisecond; what is no time stays as it is.
+    /// Truncates a timestamp to milliseconds. Any other text is returned unchanged.
     public static String shortened(String time) {
         try {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(
@@ -55,7 +55,7 @@ public final class Moment {
         }
     }
 
-    /// Whether one time with a zone is before another; false when either is no time.
+    /// Whether one timestamp with an offset is before another; false if either cannot be parsed.
     public static boolean isBefore(String time, String other) {
         try {
             return OffsetDateTime.parse(time).isBefore(OffsetDateTime.parse(other));
@@ -64,7 +64,7 @@ public final class Moment {
         }
     }
 
-    /// What a question shows as an example.
+    /// Returns the time that a prompt shows as an example.
     public static String inAnHour() {
         return LocalDateTime.now(ZoneId.systemDefault())
                 .plusHours(1)
@@ -72,7 +72,7 @@ public final class Moment {
                 .toString();
     }
 
-    /// The time in front of a line.
+    /// Returns the timestamp that starts an output line.
     public static String stamp() {
         return LocalDateTime.now(ZoneId.systemDefault()).format(STAMP);
     }

@@ -4,19 +4,19 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
 
-/// Who sits at the keyboard, for the history of configuration changes.
+/// Identifies the user who runs the command, for the history of configuration changes.
 public final class Operator {
 
     private Operator() {}
 
-    /// Such as `alice@ops1`; behind sudo, whoever has called it.
+    /// Returns a name such as `alice@ops1`. Under sudo, the user is the one who invoked sudo.
     public static String name() {
         return name(System.getenv(), System.getProperty("user.name", ""), host());
     }
 
     public static String name(Map<String, String> environment, String user, String host) {
         String caller = environment.getOrDefault("SUDO_USER", "");
-        // What a header takes.
+        // The name is sent in an HTTP header, so it is limited to printable ASCII characters.
         return ((caller.isEmpty() ? user : caller) + "@" + host).replaceAll("[^!-~]", "?");
     }
 

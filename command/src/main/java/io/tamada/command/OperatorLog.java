@@ -8,8 +8,8 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/// The log of a command for operators: our own warnings as sentences. What libraries say of a
-/// failure is left out, the command says it once and in its own words.
+/// The log handler of operator commands, which prints Tamada's own warnings as plain messages. It
+/// omits what libraries log about a failure, because the command reports the failure itself.
 final class OperatorLog extends Handler {
 
     private static final List<String> SHOWN_LOGGERS =

@@ -6,17 +6,17 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
 import org.jspecify.annotations.Nullable;
 
-/// A member whose agent is a Patroni. It does not tell whether it may lead; etcd does, as far as
-/// that goes.
+/// Evaluates a member that runs Patroni. Patroni does not report whether it is eligible to become
+/// the leader, so this is derived from the keys in etcd as far as possible.
 public final class PatroniMember {
 
-    /// What such a member is said to do when it is asked for its decision.
+    /// The text that is shown in place of such a member's decision.
     public static final String TELLS_NOTHING =
             "does not tell what it decides: its agent is a Patroni";
 
     private PatroniMember() {}
 
-    /// What speaks against it as the next leader; null when nothing does.
+    /// Returns why the member is not eligible as the next leader, or null if no reason is known.
     public static @Nullable String whyNot(ClusterView view, Member member) {
         if (member.state() != MemberState.RUNNING) {
             return "its server does not run";

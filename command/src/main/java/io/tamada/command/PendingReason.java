@@ -4,15 +4,15 @@ import io.tamada.core.member.PendingRestart;
 import java.util.ArrayList;
 import java.util.List;
 
-/// For the sake of which parameters a restart is pending, one line for each.
+/// Formats the parameter changes for which a restart is pending, one per line.
 final class PendingReason {
 
-    /// Longer ones would tear the table.
+    /// The maximum length of a line. Longer lines would make the table too wide.
     private static final int LONGEST = 50;
 
     private PendingReason() {}
 
-    /// Empty when no reason is known.
+    /// Returns an empty string if no reason is known.
     static String text(PendingRestart restart, boolean forPeople) {
         List<String> lines = new ArrayList<>();
         restart.changes()

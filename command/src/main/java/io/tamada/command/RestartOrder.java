@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// In which order the servers of a cluster are restarted, one after the other.
+/// Determines the order in which the servers of a cluster are restarted.
 ///
-/// A standby cannot go on when its primary allows more than it does itself (PostgreSQL manual,
-/// "Hot Standby", administrator's overview): what is raised has to be raised on the standbys first,
-/// and what is lowered on the primary. Otherwise the standbys come first, so that who may have to
-/// take over has been through it.
+/// A standby cannot continue recovery if certain limits are higher on its primary (PostgreSQL
+/// manual, "Hot Standby", administrator's overview). Such a limit must be raised on the standbys
+/// first and lowered on the primary first. In all other cases the standbys come first, so that a
+/// standby that may have to take over has already been restarted.
 public final class RestartOrder {
 
     private static final Set<String> NOT_BELOW_THE_PRIMARY =

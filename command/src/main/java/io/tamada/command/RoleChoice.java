@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// What `--role` may be.
+/// The values of `--role`.
 public enum RoleChoice {
     LEADER,
     PRIMARY,
@@ -28,7 +28,7 @@ public enum RoleChoice {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// For help and completion.
+    /// The values for help and completion.
     public static final class Words implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -50,7 +50,7 @@ public enum RoleChoice {
         }
     }
 
-    /// The members that have this role, by their names.
+    /// Returns the members that have this role, sorted by name.
     public List<Member> among(ClusterView view) {
         Member leader = view.leaderMember();
         return switch (this) {
@@ -72,7 +72,7 @@ public enum RoleChoice {
         };
     }
 
-    /// What a server of this role says of itself; null when that is not asked.
+    /// Returns whether a server with this role is in recovery, or null if the role allows both.
     public @Nullable Boolean inRecovery() {
         return switch (this) {
             case ANY, LEADER -> null;
@@ -81,7 +81,7 @@ public enum RoleChoice {
         };
     }
 
-    /// The one member that is meant: by name, by role, or else the leader.
+    /// Selects one member by name or by role. If neither is given, it selects the leader.
     public static @Nullable Member pick(
             ClusterView view, @Nullable RoleChoice role, @Nullable String member)
             throws StoreOptions.Failure {

@@ -3,7 +3,7 @@ package io.tamada.command;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// What may stand before the name of a command.
+/// The `tamada` command itself, with the options that may precede the name of a subcommand.
 @Command(
         name = "tamada",
         description = "A high-availability agent for PostgreSQL.",

@@ -9,14 +9,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The machine's service manager.
+/// Queries and controls systemd through `systemctl`.
 public final class Systemctl {
 
     private static final Pattern UNIT = Pattern.compile("/([^/\n]+)\\.service$", Pattern.MULTILINE);
 
     private Systemctl() {}
 
-    /// Whether systemd runs this machine, as sd_booted(3) finds out.
+    /// Whether this machine was booted with systemd. The check is that of sd_booted(3).
     public static boolean isThere() {
         return Files.isDirectory(Path.of("/run/systemd/system"));
     }
@@ -31,14 +31,14 @@ public final class Systemctl {
         return run("show", "--value", "--property", property, unit + ".service");
     }
 
-    /// @param process its directory below `/proc`.
-    /// @return without `.service`; null when the process belongs to none.
+    /// @param process the directory of the process under `/proc`.
+    /// @return the unit's name without `.service`, or null if the process belongs to no service.
     public static @Nullable String unitOf(Path process) throws IOException {
         Matcher unit = UNIT.matcher(Files.readString(process.resolve("cgroup")));
         return unit.find() ? unit.group(1) : null;
     }
 
-    /// The unit whose main process this is; null for none.
+    /// Returns the unit whose main process has this PID, or null if there is none.
     public static @Nullable String unitLedBy(long pid) throws IOException {
         String unit = isThere() ? unitOf(Path.of("/proc/" + pid)) : null;
         return unit != null && show(unit, "MainPID").equals(Long.toString(pid)) ? unit : null;

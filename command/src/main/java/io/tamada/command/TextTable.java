@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A table in the frame that scripts know from patronictl: the title lies in the upper edge.
+/// A table in patronictl's layout, which scripts rely on. The title is embedded in the top border.
 ///
-/// @param title empty for none.
-/// @param right the columns that are aligned to the right.
+/// @param title empty for a table without a title.
+/// @param right the right-aligned columns.
 public record TextTable(
         String title, List<String> columns, Set<String> right, List<? extends List<String>> rows) {
 

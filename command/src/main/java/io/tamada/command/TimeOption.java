@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// A length of time in an option.
+/// Parses the value of an option as a positive duration.
 public final class TimeOption implements ITypeConverter<Duration> {
 
     @Override

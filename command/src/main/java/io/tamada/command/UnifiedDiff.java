@@ -4,20 +4,20 @@ import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import java.util.List;
 
-/// The difference of two texts in the unified format, with three lines around each change.
+/// Compares two texts in the unified diff format, with three lines of context.
 public final class UnifiedDiff {
 
     private static final int AROUND = 3;
 
     private UnifiedDiff() {}
 
-    /// The lines, headings first; none when the texts are the same.
+    /// Returns the lines of the diff, headers first, or no lines if the texts are equal.
     public static List<String> of(String before, String after) {
         List<String> lines = lines(before);
         return UnifiedDiffUtils.generateUnifiedDiff(
                         "", "", lines, DiffUtils.diff(lines, lines(after)), AROUND)
                 .stream()
-                // As patronictl writes it: a length of one is left out.
+                // As in patronictl, a hunk length of one is omitted.
                 .map(line -> line.startsWith("@@") ? line.replace(",1 ", " ") : line)
                 .toList();
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options of a command that shows something again and again.
+/// The options of a command that repeats its output periodically.
 public final class Watch {
 
     private static final double USUAL_PAUSE = 2;
@@ -27,14 +27,15 @@ public final class Watch {
         return interval != null ? interval.toMillis() / 1000.0 : usual ? USUAL_PAUSE : 0;
     }
 
-    /// What empties the screen before each time; nothing where there is no screen.
+    /// Returns the sequence that clears the screen before each repetition, or an empty string if
+    /// the output is not repeated on a terminal.
     public String clear() {
         return pause() > 0 && Dialogue.isTerminal() ? CLEAR : "";
     }
 
-    /// Waits for the next time.
+    /// Waits for the next repetition.
     ///
-    /// @return whether there is one.
+    /// @return whether the command should print again.
     public boolean again() {
         return pause() > 0 && awaitNextOutput(pause());
     }

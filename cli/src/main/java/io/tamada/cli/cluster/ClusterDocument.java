@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// What `GET /cluster` says, in the field names that Patroni gave it.
+/// The response of `GET /cluster`, which uses Patroni's field names.
 public record ClusterDocument(String scope, List<Member> members) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -19,11 +19,11 @@ public record ClusterDocument(String scope, List<Member> members) {
         members = List.copyOf(members);
     }
 
-    /// One member as reported.
+    /// One member as the response reports it.
     ///
-    /// @param host where PostgreSQL listens; empty while the member has not said so
-    /// @param timeline empty while unknown
-    /// @param lagBytes behind the leader; empty for the leader and while unknown
+    /// @param host the host of PostgreSQL; empty until the member has published it.
+    /// @param timeline empty if unknown.
+    /// @param lagBytes the lag behind the leader; empty for the leader and if unknown.
     public record Member(
             String name,
             String role,
@@ -39,7 +39,7 @@ public record ClusterDocument(String scope, List<Member> members) {
             return role.equals("leader") || role.equals("standby_leader");
         }
 
-        /// A standby that streams. Patroni before 3.1 says `running` of it.
+        /// Whether the member is a streaming standby. Patroni before 3.1 reports it as `running`.
         public boolean follows() {
             return !leads()
                     && (state.equals("streaming") || state.equals("running"))
@@ -61,8 +61,8 @@ public record ClusterDocument(String scope, List<Member> members) {
         }
     }
 
-    /// @throws IllegalArgumentException when the text is not such a document; says what is
-    /// missing
+    /// @throws IllegalArgumentException if the text is not a cluster document. The message says
+    ///     what is missing.
     public static ClusterDocument parse(String text) {
         JsonNode root;
         try {

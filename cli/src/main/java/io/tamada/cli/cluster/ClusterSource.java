@@ -14,8 +14,8 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `GET /cluster` of one member, with one deadline for everything from connect to last
-/// byte.
+/// Reads `GET /cluster` from one member. A single timeout covers the whole request, from connecting
+/// to the last byte.
 public final class ClusterSource {
 
     private static final int OK = 200;
@@ -28,16 +28,17 @@ public final class ClusterSource {
         this.timeout = timeout;
     }
 
-    /// @param caFile certificates to trust for https, or null for those of the Java runtime
-    /// @throws IOException when the file cannot be read as certificates
+    /// @param caFile the CA certificates for HTTPS, or null to use those of the Java runtime.
+    /// @throws IOException if the file cannot be read as certificates.
     public static ClusterSource trusting(@Nullable Path caFile, Duration timeout)
             throws IOException {
         SSLContext tls = caFile == null ? null : contextTrusting(caFile);
         return new ClusterSource(WebClient.DEFAULT.withTls(tls), timeout);
     }
 
-    /// @param member the member's REST address, such as `http://10.0.0.1:8008`; a path is ignored
-    /// @throws IOException when it does not answer in time, or with something else; names the URL
+    /// @param member the member's REST address, such as `http://10.0.0.1:8008`; a path is ignored.
+    /// @throws IOException if the member does not respond in time with a cluster document. The
+    ///     message contains the URL.
     public ClusterDocument read(URI member) throws IOException {
         URI address = member.resolve("/cluster");
         WebResponse response;

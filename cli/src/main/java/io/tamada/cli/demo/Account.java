@@ -10,11 +10,11 @@ import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.List;
 
-/// The user that runs the demo's processes and owns its files: the caller, or `postgres` for root,
-/// because PostgreSQL refuses root.
+/// The user that runs the demo's processes and owns its files. This is the calling user, or
+/// `postgres` if the caller is root, because PostgreSQL refuses to run as root.
 sealed interface Account {
 
-    /// Put before a command, so that it runs as this user.
+    /// Returns the arguments to put before a command so that it runs as this user.
     List<String> prefix();
 
     void own(Path path) throws IOException;
@@ -27,7 +27,7 @@ sealed interface Account {
 
         @Override
         public void own(Path path) {
-            // Whatever one creates is one's own already.
+            // The calling user already owns the files that it creates.
         }
     }
 

@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Finds the programs that the demo runs, and says how to get those that are missing.
+/// Finds the binaries that the demo runs, and explains how to install those that are missing.
 final class Binaries {
 
     private static final List<String> SYSTEM =
             List.of("/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin", "/sbin", "/bin");
 
-    /// Where packages put the versions of PostgreSQL: Debian's and its relatives', then PGDG's
-    /// for Red Hat's.
+    /// The directories in which packages install the PostgreSQL versions: first that of Debian and
+    /// its derivatives, then that of the PGDG packages for Red Hat.
     private static final List<String> VERSIONED = List.of("/usr/lib/postgresql", "/usr");
 
     private static final int OLDEST_POSTGRES = 13;
@@ -29,7 +29,7 @@ final class Binaries {
         return program("haproxy", "apt-get install haproxy");
     }
 
-    /// The directory of the newest PostgreSQL server installed.
+    /// Returns the binary directory of the newest installed PostgreSQL server.
     static Path postgres() throws DemoFailure {
         var found = new ArrayList<Version>();
         for (String base : VERSIONED) {
@@ -43,7 +43,7 @@ final class Binaries {
                     }
                 }
             } catch (IOException _) {
-                // Not how this distribution does it.
+                // This distribution uses a different directory layout.
             }
         }
         found.removeIf(version -> version.major() < OLDEST_POSTGRES);

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A process of the demo: in a session of its own, so that Ctrl-C reaches the demo alone, its
-/// output in a file, so that it never waits for us to read.
+/// A child process of the demo. It runs in its own session, so that Ctrl-C reaches only the demo.
+/// Its output goes to a file, so that it never blocks on a full pipe.
 final class Child {
 
     private static final int LAST_LINES = 20;
@@ -27,7 +27,7 @@ final class Child {
         this.log = log;
     }
 
-    /// @param workDirectory where it works, by which [KillScript] knows it
+    /// @param workDirectory the working directory, by which [KillScript] identifies the process.
     static Child start(
             String name, Account account, Path workDirectory, Path log, List<String> command)
             throws DemoFailure {
@@ -42,7 +42,7 @@ final class Child {
                             .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
                             .redirectOutput(Redirect.appendTo(log.toFile()))
                             .redirectErrorStream(true);
-            // What the user has set for clusters of their own would override the demo's files.
+            // Variables that the user has set for other clusters would override the demo's files.
             builder.environment().keySet().removeIf(Child::belongsToOtherClusters);
             return new Child(name, builder.start(), log);
         } catch (IOException missing) {
@@ -64,12 +64,12 @@ final class Child {
         return process.exitValue();
     }
 
-    /// Asks it to end. SIGTERM, which agents take as "stop PostgreSQL first".
+    /// Sends SIGTERM. An agent that receives it stops PostgreSQL before it exits.
     void terminate() {
         process.destroy();
     }
 
-    /// Whether it has ended; it is killed once the time is up.
+    /// Returns whether the process exited within the timeout. If it did not, it is killed.
     boolean endedWithin(Duration patience) {
         try {
             if (process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {

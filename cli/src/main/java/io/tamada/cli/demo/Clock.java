@@ -4,7 +4,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 
-/// The time of day as the demo's lines begin with it.
+/// Formats the time of day for the start of the demo's output lines.
 final class Clock {
 
     private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the nodes in turn for `GET /cluster` and keeps the last answer, on a thread of its own so
-/// that a node that does not answer delays no key and no redraw.
+/// Polls `GET /cluster` on one node after another and keeps the latest response. It has its own
+/// thread, so that an unresponsive node delays neither key presses nor redraws.
 final class ClusterPoll implements AutoCloseable {
 
     private static final Duration PERIOD = Duration.ofMillis(300);
@@ -40,7 +40,7 @@ final class ClusterPoll implements AutoCloseable {
         }
     }
 
-    /// The latest answer of any node; null before the first, and while nobody answers.
+    /// Returns the latest response, or null before the first one and while no node responds.
     @Nullable ClusterDocument last() {
         return last.get();
     }
@@ -56,7 +56,7 @@ final class ClusterPoll implements AutoCloseable {
         }
     }
 
-    /// Prefers an answer that knows a leader: a node that has lost touch may still answer.
+    /// Prefers a response that names a leader, because an isolated node may still respond.
     private @Nullable ClusterDocument ask() {
         ClusterDocument leaderless = null;
         for (URI node : nodes) {
@@ -67,7 +67,7 @@ final class ClusterPoll implements AutoCloseable {
                 }
                 leaderless = answer;
             } catch (IOException _) {
-                // The next one may answer; that nobody does is what the table then shows.
+                // The next node may respond. If none does, the table shows that.
             }
         }
         return leaderless;

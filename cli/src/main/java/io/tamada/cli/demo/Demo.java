@@ -11,23 +11,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The demo as its command knows it. Exit codes are 0, and 1 when something failed or the cluster
-/// was not whole at the end.
+/// The entry point of `tamada demo`. The exit code is 1 if something failed or the cluster was not
+/// healthy at the end, and 0 otherwise.
 public final class Demo {
 
     public static final int MOST_NODES = 7;
 
-    /// Set by the launcher script to its own path.
+    /// The system property that the launcher script sets to its own path.
     private static final String LAUNCHER = "tamada.launcher";
 
     private Demo() {}
 
-    /// What the user asked for.
+    /// The command-line options of the demo.
     ///
-    /// @param runFor null to run until told to stop.
-    /// @param killEvery null to kill nobody but by key.
-    /// @param agentCommand what to run instead of `tamada agent`; null for that.
-    /// @param postgresBin null for the newest server installed.
+    /// @param runFor null to run until the user stops the demo.
+    /// @param killEvery null to kill the leader only on a key press.
+    /// @param agentCommand the command to run for each agent; null for `tamada agent`.
+    /// @param postgresBin null for the newest installed server.
     public record Options(
             int nodes,
             boolean keep,
@@ -42,7 +42,7 @@ public final class Demo {
         return Binaries.holdsServer(directory);
     }
 
-    /// Runs a cluster on this machine until Ctrl-C, or for as long as was asked.
+    /// Runs a cluster on this machine until Ctrl-C is pressed or the requested time has passed.
     public static int run(Options options) {
         boolean seated = isSeated();
         Screen screen = seated ? new Screen.Terminal(System.out) : new Screen.Plain(System.out);
@@ -55,13 +55,13 @@ public final class Demo {
             screen.say("tamada demo: " + failure.getMessage());
             return DemoRun.BROKEN;
         }
-        // SIGINT, SIGTERM and SIGHUP end a JVM by way of its hooks; this one waits for the story's
-        // own thread to clean up. On a normal end it finds that done.
+        // On SIGINT, SIGTERM and SIGHUP, the JVM runs its shutdown hooks. This hook waits for the
+        // demo's main thread to clean up. After a normal exit, the cleanup is already done.
         Runtime.getRuntime().addShutdownHook(new Thread(run::stop, "demo-stop"));
         return run.run();
     }
 
-    /// Gives the demo that runs already another number of nodes.
+    /// Changes the number of nodes of a running demo.
     public static int resize(int nodes) {
         try {
             Path demo = SizeOrder.give(nodes, DemoDirectory.base(System.getenv("TMPDIR")));
@@ -77,7 +77,7 @@ public final class Demo {
         }
     }
 
-    /// Drawing over lines and single keys are for somebody who sits at a terminal.
+    /// Whether the demo runs on an interactive terminal, which redrawing and key commands require.
     @SuppressWarnings("SystemConsoleNull") // It is null still, by -Djdk.console=java.base.
     private static boolean isSeated() {
         Console console = System.console();
@@ -106,8 +106,8 @@ public final class Demo {
                 options.pooling());
     }
 
-    /// `tamada agent` by the launcher that started us, or else by our own Java command line,
-    /// whose last part that is not ours is the main class.
+    /// Returns the command for `tamada agent`. It uses the launcher that started this process or,
+    /// without one, the Java command line of this process up to and including the main class.
     private static List<String> ownAgent() throws DemoFailure {
         String launcher = System.getProperty(LAUNCHER);
         if (launcher != null) {

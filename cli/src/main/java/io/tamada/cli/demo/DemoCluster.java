@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The processes of a demo, and their files.
+/// Manages the processes and files of a demo.
 final class DemoCluster {
 
     static final String SCOPE = "demo";
 
-    /// An agent stops PostgreSQL first, with a checkpoint.
+    /// An agent needs longer to exit because it first stops PostgreSQL, with a checkpoint.
     private static final Duration AGENT_STOP = Duration.ofSeconds(20);
 
     private static final Duration STOP = Duration.ofSeconds(5);
@@ -32,7 +32,7 @@ final class DemoCluster {
     private final Account agentAccount;
     private final List<DemoNode> nodes = new ArrayList<>();
 
-    /// Those that were told to go and have not gone yet.
+    /// The nodes that were asked to stop and have not exited yet.
     private final List<DemoNode> leaving = new ArrayList<>();
 
     private final ProxySettings proxy;
@@ -162,7 +162,7 @@ final class DemoCluster {
 
     private void makeRoom(DemoNode node) throws IOException {
         directory.directory(node.name());
-        // Its owner is whom a Tamada started as root becomes.
+        // An agent that is started as root switches to the owner of this directory.
         directory.directory(node.name() + "/data");
         directory.file(
                 node.name() + ".yml",
@@ -180,11 +180,12 @@ final class DemoCluster {
                         .render());
     }
 
-    /// From now on so many nodes; to be said again until there are. New ones copy their data from
-    /// the primary; the youngest go first, in order: one that leads hands over.
+    /// Adds or removes nodes. The caller repeats the call until the cluster has `count` nodes. New
+    /// nodes clone the primary. The newest nodes are removed first and stop cleanly, so a leader
+    /// among them steps down.
     void resize(int count) throws DemoFailure {
         if (nodes.size() < count && !leaving.isEmpty()) {
-            // It may be one of these that is to come back.
+            // The node to add may have the name of one that is still stopping.
             return;
         }
         while (nodes.size() > count) {
@@ -204,9 +205,9 @@ final class DemoCluster {
         }
     }
 
-    /// Lets HAProxy follow, without a restart, and clears up after those that were told to go.
+    /// Updates HAProxy's servers without a restart, and deletes the files of removed nodes.
     ///
-    /// @return the names of those that have gone since the last call.
+    /// @return the names of the removed nodes that have exited since the last call.
     List<String> tend() throws DemoFailure {
         if (!List.copyOf(slots.taken().values()).equals(members())
                 && runtime.reconcile(slots, members())
@@ -216,7 +217,7 @@ final class DemoCluster {
         var names = new ArrayList<String>();
         for (DemoNode node : List.copyOf(leaving)) {
             if (node.hasEnded()) {
-                // What an agent that was killed meanwhile has left running.
+                // If the agent was killed in the meantime, it may have left processes behind.
                 node.kill();
                 try {
                     directory.delete(node.name());
@@ -231,7 +232,7 @@ final class DemoCluster {
         return names;
     }
 
-    /// What the script `kill leader` goes by.
+    /// Writes the leader's name to the file that the script `kill leader` reads.
     void noteLeader(String name) throws DemoFailure {
         try {
             directory.file("leader", name + "\n");
@@ -244,7 +245,7 @@ final class DemoCluster {
         return new KillScript(directory.root()).usage();
     }
 
-    /// @throws DemoFailure when etcd or HAProxy has ended: nothing of a demo ends them on purpose
+    /// @throws DemoFailure if etcd or HAProxy has exited, which the demo never causes on purpose.
     void requireServices() throws DemoFailure {
         if (etcd != null && !etcd.isRunning()) {
             throw etcd.failure();
@@ -254,9 +255,10 @@ final class DemoCluster {
         }
     }
 
-    /// Ends everything: agents in order, each with its PostgreSQL, then by force what is left.
+    /// Stops all processes. The agents first shut down cleanly, each with its PostgreSQL, and any
+    /// remaining processes are then killed.
     void stop() throws DemoFailure {
-        // HAProxy first: with it gone no client sees the cluster change hands on its way down.
+        // HAProxy stops first, so that no client sees the leader change during the shutdown.
         end(haproxy);
         nodes.addAll(leaving);
         leaving.clear();

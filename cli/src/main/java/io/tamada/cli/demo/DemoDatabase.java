@@ -9,15 +9,15 @@ import java.sql.Statement;
 import java.util.OptionalLong;
 import java.util.Properties;
 
-/// What the demo asks of PostgreSQL by SQL: a database for the writer, and the truth at the end.
+/// The SQL queries of the demo, which prepare the writer's database and verify the final state.
 record DemoDatabase(int writePort, DemoSecrets secrets) {
 
-    /// Name of the writer's role and of its database.
+    /// The name of the writer's role and of its database.
     static final String APPLICATION = "demo";
 
     private static final String SUPERUSER = "postgres";
 
-    /// Long enough for a count over everything that was written.
+    /// The timeout must allow for counting all rows that were written.
     private static final int TIMEOUT_SECONDS = 30;
 
     static String url(int port, String database) {
@@ -35,12 +35,12 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
         return login;
     }
 
-    /// A role and a database for the writer, and its table. May be repeated.
+    /// Creates the writer's role, database and table. The method is idempotent.
     void prepare() throws SQLException {
         try (Connection connection = asSuperuser(writePort, "postgres");
                 Statement statement = connection.createStatement()) {
             if (isMissing(statement, "SELECT 1 FROM pg_roles WHERE rolname = 'demo'")) {
-                // Letters and digits by construction, see DemoSecrets.
+                // The password needs no escaping: DemoSecrets generates only letters and digits.
                 statement.execute(
                         "CREATE ROLE demo LOGIN PASSWORD '" + secrets.application() + "'");
             }
@@ -70,7 +70,7 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
         }
     }
 
-    /// How many standbys the primary streams to, by its own account.
+    /// Returns the number of streaming standbys that the primary reports.
     int streamingStandbys() throws SQLException {
         try (Connection connection = asSuperuser(writePort, "postgres");
                 Statement statement = connection.createStatement();

@@ -10,10 +10,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a demo has on disk, in one directory under `$TMPDIR` or `/tmp`.
+/// The directory under `$TMPDIR` or `/tmp` that holds all files of a demo.
 final class DemoDirectory {
 
-    /// Leaves room for a Unix socket below it, and needs no quoting in YAML, shell or HAProxy.
+    /// Matches a path that is short enough for a Unix socket below it and needs no quoting in YAML,
+    /// the shell or HAProxy.
     private static final String PLAIN = "/[A-Za-z0-9/._-]{1,40}";
 
     private final Path root;
@@ -37,7 +38,7 @@ final class DemoDirectory {
         }
     }
 
-    /// Where demos have their directories.
+    /// Returns the parent directory of all demo directories.
     static Path base(@Nullable String tmpdir) {
         return Path.of(tmpdir != null && tmpdir.matches(PLAIN) ? tmpdir : "/tmp");
     }
@@ -59,7 +60,7 @@ final class DemoDirectory {
         return path;
     }
 
-    /// Writes a file that only its owner reads: most of them hold passwords.
+    /// Writes a file that only its owner can read, because most of the files contain passwords.
     Path file(String name, String content) throws IOException {
         Path path = root.resolve(name);
         Path draft = root.resolve(name + ".draft");
@@ -84,7 +85,7 @@ final class DemoDirectory {
         delete(root.resolve(name));
     }
 
-    /// After a failure the logs stay: they say why.
+    /// Used after a failure, when the logs are needed to find the cause.
     void deleteAllButLogs() throws IOException {
         try (var entries = Files.list(root)) {
             for (Path entry : entries.toList()) {
@@ -109,7 +110,7 @@ final class DemoDirectory {
                     @Override
                     public FileVisitResult visitFileFailed(Path file, IOException failure)
                             throws IOException {
-                        // Somebody's last file may go by itself while we walk.
+                        // An exiting process may delete one of its files during the traversal.
                         if (failure instanceof NoSuchFileException) {
                             return FileVisitResult.CONTINUE;
                         }

@@ -1,6 +1,6 @@
 package io.tamada.cli.demo;
 
-/// The demo cannot go on; the message is all that its user needs to read.
+/// Signals that the demo cannot continue. The message contains all that the user needs to know.
 final class DemoFailure extends Exception {
 
     private static final long serialVersionUID = 1L;

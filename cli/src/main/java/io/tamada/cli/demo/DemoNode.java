@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One node of the demo: an agent with its PostgreSQL, and whether it is away.
+/// One node of the demo, which consists of an agent and its PostgreSQL and may be down.
 final class DemoNode {
 
     private static final int KILLED = 128 + 9;
@@ -67,12 +67,12 @@ final class DemoNode {
         away = false;
     }
 
-    /// Whether its agent should be there and is not.
+    /// Returns whether the agent has exited since the last check, and if so marks the node as down.
     ///
-    /// Whoever ends an agent by a signal does so on purpose; the node is away then. An agent that
-    /// ends for a reason of its own is a failure.
+    /// An exit that a signal caused is taken to be intentional. If the agent exits with an error of
+    /// its own, the demo fails.
     ///
-    /// @throws DemoFailure when the agent gave up
+    /// @throws DemoFailure if the agent exited with an error.
     boolean wentAway() throws DemoFailure {
         if (away || agent == null || agent.isRunning()) {
             return false;
@@ -93,7 +93,7 @@ final class DemoNode {
         return away && System.nanoTime() - awaySinceNanos >= time.toNanos();
     }
 
-    /// Ends the agent and its whole PostgreSQL at once.
+    /// Kills the agent and all processes of its PostgreSQL immediately.
     void kill() throws DemoFailure {
         try {
             Process script =

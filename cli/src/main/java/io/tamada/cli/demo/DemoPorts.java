@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
-/// The ports of a demo, all on loopback, chosen so that nobody else has them.
+/// The loopback ports of a demo, which are chosen among the free ones.
 ///
-/// @param rest one for each node that there may ever be
-/// @param postgres likewise
-/// @param pooled where HAProxy leads to the poolers; it takes the next port too, as each of
-///     `poolers` does
-/// @param notices one sentence for each port that had to move
+/// @param rest one port for each node, up to the maximum number of nodes.
+/// @param postgres one port for each node, up to the maximum number of nodes.
+/// @param pooled the port that HAProxy routes to the poolers. The next port is used too, as it is
+///     for each of `poolers`.
+/// @param notices a message for each port that differs from its default.
 record DemoPorts(
         int write,
         int read,
@@ -41,7 +41,7 @@ record DemoPorts(
         notices = List.copyOf(notices);
     }
 
-    /// @param nodes that begin; others may come later.
+    /// @param nodes the initial number of nodes; more can be added later.
     static DemoPorts choose(int nodes) throws DemoFailure {
         return choose(nodes, DemoPorts::isFree);
     }
@@ -96,14 +96,14 @@ record DemoPorts(
             }
         }
 
-        /// The first of two in a row.
+        /// Reserves two consecutive ports and returns the first.
         int pair(int port) throws DemoFailure {
             int first = of("a pooler", port);
             return of("a pooler", first + 1) == first + 1 ? first : pair(first + 2);
         }
 
-        /// The port itself, or the next free one that nothing else of the demo would like to
-        /// have.
+        /// Reserves `port` if it is free, or else the next free port that is not the default of
+        /// another part of the demo.
         int of(String what, int port) throws DemoFailure {
             int chosen = port;
             while (taken.contains(chosen)

@@ -11,7 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The story of one demo, told on one thread: start, watch, break, mend, verify, clean up.
+/// Runs one demo on a single thread: starts the cluster, monitors it, kills and restarts nodes,
+/// verifies the writes and cleans up.
 final class DemoRun {
 
     static final int WHOLE = 0;
@@ -24,10 +25,11 @@ final class DemoRun {
     private static final Duration REDRAW = Duration.ofMillis(250);
     private static final Duration REMARK = Duration.ofSeconds(10);
 
-    /// No kill later than this before the end, or the end finds the cluster in the middle of it.
+    /// No leader is killed within this time before the end, so that the demo does not end during a
+    /// failover.
     private static final Duration LAST_KILL = Duration.ofSeconds(15);
 
-    /// A stop by signal waits for the cleaning up this long.
+    /// How long a stop by signal waits for the cleanup.
     private static final Duration CLEAN_UP = Duration.ofMinutes(2);
 
     private final DemoSettings settings;
@@ -73,7 +75,7 @@ final class DemoRun {
     static DemoRun prepare(DemoSettings settings, Screen screen, Keyboard keyboard)
             throws DemoFailure {
         Account account = Account.current();
-        // Before anything exists that would have to be removed again.
+        // Check for the binaries before creating anything that would have to be removed again.
         Binaries.etcd();
         Binaries.haproxy();
         DemoPorts ports = DemoPorts.choose(settings.nodes());
@@ -82,7 +84,7 @@ final class DemoRun {
         return new DemoRun(settings, screen, keyboard, ports, directory, cluster);
     }
 
-    /// Ends the demo from another thread and waits until everything is cleaned up.
+    /// Stops the demo from another thread and waits until the cleanup is complete.
     void stop() {
         stopping = true;
         try {
@@ -179,7 +181,8 @@ final class DemoRun {
         return report() ? WHOLE : BROKEN;
     }
 
-    /// The end of `--for`: everybody back, everything there, or the exit code says no.
+    /// Ends a run with `--for`. The exit code reports a failure unless all nodes have rejoined and
+    /// the writes are verified.
     private int finish() throws DemoFailure, InterruptedException {
         revive(Duration.ZERO);
         boolean whole = awaitWhole(SETTLE);
@@ -225,7 +228,7 @@ final class DemoRun {
         return false;
     }
 
-    /// By the cluster's own word, which costs nothing.
+    /// Whether the cluster is healthy according to the last poll. This check needs no I/O.
     private boolean looksWhole() {
         ClusterDocument seen = lastSeen();
         if (seen == null || cluster.nodes().stream().anyMatch(DemoNode::isAway)) {
@@ -236,7 +239,8 @@ final class DemoRun {
         return leaders == 1 && followers == cluster.nodes().size() - 1;
     }
 
-    /// By PostgreSQL's word: exactly one server takes writes, and it streams to all the others.
+    /// Whether PostgreSQL confirms that exactly one server accepts writes and streams to all
+    /// others.
     private boolean isWhole() {
         try {
             int primaries = 0;
@@ -258,7 +262,7 @@ final class DemoRun {
                 database.prepare();
                 return;
             } catch (SQLException notYet) {
-                // HAProxy takes a moment to see a primary that the cluster knows already.
+                // HAProxy detects a new primary slightly later than the cluster does.
                 if (System.nanoTime() > deadline) {
                     throw new DemoFailure(
                             "cannot write through HAProxy on port %d: %s"
@@ -293,7 +297,7 @@ final class DemoRun {
     private void revive(Duration after) throws DemoFailure {
         for (DemoNode node : cluster.nodes()) {
             if (node.isAwayFor(after)) {
-                // What a lone `kill -9` of the agent left running would be in its way.
+                // If only the agent was killed, its remaining processes would obstruct the restart.
                 node.kill();
                 node.start();
                 screen.say(Clock.now() + "  " + node.name() + " is started again");
@@ -407,8 +411,8 @@ final class DemoRun {
         }
     }
 
-    /// Says what became of the acknowledged writes; false where some are missing without an
-    /// excuse, or where nobody can tell.
+    /// Reports whether the acknowledged writes are present. Returns false if a failover does not
+    /// explain the missing ones, or if they cannot be counted.
     private boolean report() throws InterruptedException {
         if (writer.ledger().runs().isEmpty()) {
             return settings.runFor() == null;
@@ -429,7 +433,7 @@ final class DemoRun {
         }
     }
 
-    /// The processes first: they must end whatever else goes wrong.
+    /// Stops the processes before it removes files, because they must stop whatever else fails.
     private int cleanUp(int exitCode) {
         boolean stopped = false;
         screen.end();

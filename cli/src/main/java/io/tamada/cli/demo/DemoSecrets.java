@@ -2,7 +2,7 @@ package io.tamada.cli.demo;
 
 import java.security.SecureRandom;
 
-/// Passwords made up for one demo, of letters and digits so that they need no quoting anywhere.
+/// The random passwords of one demo. They contain only letters and digits, so they need no quoting.
 record DemoSecrets(String superuser, String replication, String rewind, String application) {
 
     private static final String ALPHABET =

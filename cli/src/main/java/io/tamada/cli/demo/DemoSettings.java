@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the user asked for.
+/// The settings of a demo, derived from its command-line options.
 ///
-/// @param disk whether the directory is kept at the end
-/// @param runFor null to run until told to stop
-/// @param killEvery null to kill nobody but by key
-/// @param reviveAfter how long a killed node stays away, long enough for a failover
-/// @param agentCommand runs one agent; the YAML file is its last argument
-/// @param agentAccount who the agent is started as
-/// @param postgresBin directory of `initdb` and `postgres`
+/// @param disk whether the directory is kept at the end.
+/// @param runFor null to run until the user stops the demo.
+/// @param killEvery null to kill the leader only on a key press.
+/// @param reviveAfter how long a killed node stays down; this should allow for a failover.
+/// @param agentCommand the command that runs one agent; the YAML file is appended to it.
+/// @param agentAccount the user that starts the agent.
+/// @param postgresBin the directory that contains `initdb` and `postgres`.
 record DemoSettings(
         int nodes,
         Disk disk,
@@ -34,8 +34,8 @@ record DemoSettings(
         KEPT
     }
 
-    /// A Tamada started as root becomes the owner of its data directory by itself; a stand-in for
-    /// it may not.
+    /// A Tamada agent that is started as root switches to the owner of its data directory. Another
+    /// agent command may not do so, and is therefore started as an unprivileged user.
     enum AgentAccount {
         AS_STARTED,
         UNPRIVILEGED

@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Single keys from a terminal, without Return. Ctrl-C stays what it is.
+/// Reads single key presses from a terminal without waiting for Return. Ctrl-C still sends SIGINT.
 final class Keyboard implements AutoCloseable {
 
     enum Key {
@@ -30,7 +30,7 @@ final class Keyboard implements AutoCloseable {
         this.savedSettings = savedSettings;
     }
 
-    /// Of the terminal, if there is one that lets us.
+    /// Returns the terminal's keyboard, or one without input if the terminal cannot be configured.
     static Keyboard ofTerminal() {
         String saved = stty("-g");
         if (saved == null || stty("-icanon", "-echo", "min", "1", "time", "0") == null) {
@@ -49,7 +49,7 @@ final class Keyboard implements AutoCloseable {
         return savedSettings != null;
     }
 
-    /// The next key, or null when none comes in time.
+    /// Returns the next key, or null if none is pressed within the timeout.
     @Nullable Key next(Duration patience) throws InterruptedException {
         return keys.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -66,11 +66,11 @@ final class Keyboard implements AutoCloseable {
                             case 'q' -> Key.QUIT;
                             default -> null;
                         };
-                // A key too many is dropped: whoever leans on one does not mean it.
+                // A key is dropped if the queue is full, as happens when it is held down.
                 boolean _ = key != null && keys.offer(key);
             }
         } catch (IOException _) {
-            // The terminal is gone, and with it the keys.
+            // The terminal was closed, so there is no more input.
         }
     }
 

@@ -2,14 +2,14 @@ package io.tamada.cli.demo;
 
 import java.nio.file.Path;
 
-/// The shell script that ends a node as a power cut would.
+/// The shell script that kills a node as a power failure would.
 ///
-/// PostgreSQL's processes are each a process group of their own and a busy one outlives its
-/// postmaster, so neither `kill -9 PID` nor a process group will do. What the processes of a node
-/// have in common is where they work: in the node's directory.
+/// Each PostgreSQL process has its own process group, and a busy one survives its postmaster, so
+/// neither `kill -9 PID` nor a signal to a process group is sufficient. The script finds the
+/// processes of a node by their working directory, which is inside the node's directory.
 record KillScript(Path directory) {
 
-    /// How to call it from another shell.
+    /// Returns the command that runs the script from another shell.
     String usage() {
         return "sh " + directory.resolve("kill") + " leader";
     }

@@ -4,25 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Which rows the database has acknowledged, as unbroken runs of their numbers. A number whose
-/// write failed is never used again, so every interruption ends a run.
+/// Records the rows that the database has acknowledged, as runs of consecutive numbers. The number
+/// of a failed write is never reused, so every interruption ends a run.
 final class Ledger {
 
-    /// Rows `first` to `last`, both acknowledged and all between them.
+    /// The acknowledged rows from `first` to `last`, inclusive.
     record Run(long first, long last) {
         long rows() {
             return last - first + 1;
         }
     }
 
-    /// What the database has of a run.
+    /// The rows of a run that the database contains.
     ///
-    /// @param highest the highest number of the run that is there
+    /// @param highest the highest number of the run that is present.
     record Found(long rows, OptionalLong highest) {}
 
-    /// @param lostByFailover acknowledged rows that went with a dead primary: the newest of a
-    ///     run, at an interruption, which asynchronous replication may lose
-    /// @param lostOtherwise acknowledged rows that nothing may lose
+    /// @param lostByFailover the missing rows at the end of an interrupted run, which asynchronous
+    ///     replication may lose when the primary fails.
+    /// @param lostOtherwise all other missing rows; no failure may lose these.
     record Verdict(long acknowledged, long lostByFailover, long lostOtherwise) {
 
         boolean isSound() {
@@ -70,8 +70,8 @@ final class Ledger {
         return rows;
     }
 
-    /// Compares with the database. Only the end of a run that an interruption ended can be
-    /// excused.
+    /// Compares the ledger with the database. Rows may be missing only at the end of an interrupted
+    /// run.
     <E extends Exception> Verdict verify(Lookup<E> database) throws E {
         List<Run> all = runs();
         long acknowledged = 0;

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The table of members: pure, so that a test can read it.
+/// Renders the table of members. It performs no I/O, so tests can check its output.
 final class MembersTable {
 
     private static final List<String> HEAD =
@@ -17,10 +17,10 @@ final class MembersTable {
 
     private MembersTable() {}
 
-    /// One line of the table, as the demo knows it.
+    /// One row of the table.
     ///
-    /// @param member what the cluster says of it, or null where it says nothing
-    /// @param absence why it cannot be running (`killed, back in 7 s`), or null
+    /// @param member the member as the cluster reports it, or null if the cluster does not list it.
+    /// @param absence why the node is down (`killed, back in 7 s`), or null.
     record Row(
             String name,
             int postgresPort,
@@ -28,7 +28,7 @@ final class MembersTable {
             ClusterDocument.@Nullable Member member,
             @Nullable String absence) {
 
-        /// A killed node is still in the cluster's list until its lease ends; we know better.
+        /// The cluster lists a killed node until its lease expires, so that entry is ignored.
         private List<String> cells() {
             ClusterDocument.Member seen = absence == null ? member : null;
             return List.of(
@@ -41,8 +41,8 @@ final class MembersTable {
                     "127.0.0.1:" + restPort);
         }
 
-        /// What makes a line worth printing again where nothing redraws: not the lag, which never
-        /// stands still, nor a count of seconds.
+        /// Returns the values whose change justifies printing the row again when the output cannot
+        /// be redrawn. The lag and the countdown are omitted because they change constantly.
         private String story() {
             List<String> cells = cells();
             return name + cells.get(1) + (absence == null ? cells.get(2) : "absent") + cells.get(3);
@@ -73,7 +73,7 @@ final class MembersTable {
         return lines;
     }
 
-    /// Equal for two tables that tell the same story.
+    /// Returns a summary that is equal for two tables that differ only in lag and countdowns.
     static String story(List<Row> rows) {
         var story = new StringBuilder();
         for (Row row : rows) {

@@ -3,7 +3,7 @@ package io.tamada.cli.demo;
 import io.tamada.config.NewCluster;
 import java.nio.file.Path;
 
-/// The configuration of one node of the demo: a Patroni YAML file, written to be read.
+/// Renders the configuration of one demo node as a Patroni YAML file with explanatory comments.
 record NodeYaml(
         String scope,
         String name,

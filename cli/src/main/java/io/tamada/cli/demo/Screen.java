@@ -3,32 +3,32 @@ package io.tamada.cli.demo;
 import java.io.PrintStream;
 import java.util.List;
 
-/// Where the demo talks to its user: lines that stay, and one block that is drawn over.
+/// The output of the demo, which consists of permanent lines and one status block that is redrawn.
 interface Screen {
 
-    /// A line that stays.
+    /// Prints a permanent line.
     void say(String line);
 
-    /// The latest state.
+    /// Shows the current status block.
     ///
-    /// @param story equal for two blocks that are not worth printing twice
+    /// @param story a summary of the block; a block with an unchanged summary need not be printed.
     void show(List<String> block, String story);
 
-    /// What the block says as well: a line every now and then where blocks do not redraw.
+    /// Prints a periodic line that repeats part of the block, if the output cannot redraw blocks.
     void remark(String line);
 
-    /// The last block stays as it is.
+    /// Leaves the last block on the screen permanently.
     void end();
 
-    /// Whether whoever reads is gone (`demo | head`).
+    /// Whether the reader has closed the output, as in `demo | head`.
     boolean isClosed();
 
-    /// On a terminal: the block is redrawn in place, below the lines.
+    /// Output to a terminal. The block is redrawn in place, below the permanent lines.
     final class Terminal implements Screen {
 
         private static final String ERASE_BELOW = "\033[J";
 
-        /// A line that wraps would take two rows, and the next redraw would miss one.
+        /// A wrapped line would occupy two rows, and the next redraw would erase one row too few.
         private static final String CUT_LONG_LINES = "\033[?7l";
 
         private static final String WRAP_LONG_LINES = "\033[?7h";
@@ -56,7 +56,7 @@ interface Screen {
 
         @Override
         public void remark(String line) {
-            // The block has it.
+            // The block already shows this information.
         }
 
         @Override
@@ -81,7 +81,7 @@ interface Screen {
         }
     }
 
-    /// Into a file or a pipe: the block is printed when its story has changed.
+    /// Output to a file or a pipe. The block is printed only when its summary changes.
     final class Plain implements Screen {
 
         private final PrintStream out;

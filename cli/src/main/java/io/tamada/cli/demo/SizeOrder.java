@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// How many nodes a running demo is to have, told from another shell by a file.
+/// Passes a new number of nodes from another shell to a running demo through a file.
 final class SizeOrder {
 
     private static final String PROCESS = "demo.pid";
@@ -18,7 +18,7 @@ final class SizeOrder {
         this.directory = directory;
     }
 
-    /// From now on this demo can be found.
+    /// Writes the PID file by which other processes find this demo.
     void open() throws DemoFailure {
         try {
             directory.file(PROCESS, ProcessHandle.current().pid() + "\n");
@@ -27,7 +27,7 @@ final class SizeOrder {
         }
     }
 
-    /// The size that was ordered; `usual` when nobody has.
+    /// Consumes and returns the requested size, or returns `usual` if there is no request.
     int given(int usual) {
         Path file = directory.root().resolve(SIZE);
         if (Files.notExists(file)) {
@@ -42,10 +42,10 @@ final class SizeOrder {
         }
     }
 
-    /// Tells the demo that runs on this machine, the youngest if there are several.
+    /// Sends the request to the demo on this machine, or to the newest one if several are running.
     ///
-    /// @param base where demos have their directories.
-    /// @return the directory of that demo; null when none runs.
+    /// @param base the parent directory of all demo directories.
+    /// @return the directory of that demo, or null if none is running.
     static @Nullable Path give(int size, Path base) throws IOException {
         Path youngest = null;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(base, "tamada-demo-*")) {

@@ -7,21 +7,22 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Properties;
 
-/// A client as small as can be: one row after another through HAProxy, reconnecting when it must.
+/// A minimal client that inserts one row after another through HAProxy and reconnects after errors.
 final class Writer implements AutoCloseable {
 
-    /// Slow enough to leave a laptop in peace, quick enough to time an interruption.
+    /// The pause is long enough to keep the load low and short enough to measure an interruption.
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final Duration STOP = Duration.ofSeconds(10);
     private static final int TIMEOUT_SECONDS = 2;
 
-    /// @param perSecond acknowledged in the last second or so
-    /// @param lastInterruptionMillis from the last acknowledged write before it to the first one
-    ///     after it; negative before the first interruption
-    /// @param interruptedForMillis of one still going on; negative when writing works
-    /// @param trouble what the last failure said
+    /// @param perSecond the number of writes acknowledged in about the last second.
+    /// @param lastInterruptionMillis the time between the acknowledged writes before and after the
+    ///     last interruption; negative before the first interruption.
+    /// @param interruptedForMillis the duration of the current interruption; negative if writes
+    ///     succeed.
+    /// @param trouble the message of the last error.
     record Status(
             long acknowledged,
             long perSecond,
@@ -94,8 +95,8 @@ final class Writer implements AutoCloseable {
                     PreparedStatement insert =
                             connection.prepareStatement("INSERT INTO writes (number) VALUES (?)")) {
                 while (!closed) {
-                    // A number is used once, whatever becomes of it: a failed write may have
-                    // arrived all the same.
+                    // A number is never reused, because a write that reported an error may still
+                    // have been committed.
                     insert.setLong(1, ++number);
                     insert.executeUpdate();
                     acknowledged(number);
@@ -141,7 +142,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /// Ends after the write under way, whose outcome is then known.
+    /// Stops the writer after the current write, so that the result of that write is known.
     @Override
     public void close() {
         closed = true;
