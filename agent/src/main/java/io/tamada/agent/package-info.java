@@ -1,5 +1,5 @@
-/// The agent put together from the packages below. [Wiring] has what begins in which order, and
-/// ends; beside it is one class for each part that takes some putting together.
+/// Assembles the agent from its components. [Wiring] defines the order in which they start and
+/// stop. Each component that needs more than simple construction has its own class in this package.
 @NullMarked
 package io.tamada.agent;
 

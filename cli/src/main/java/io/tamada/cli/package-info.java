@@ -1,4 +1,4 @@
-/// The command line: one class a command, and their one list in [CommandLines].
+/// The command-line interface. Each command has its own class, and [CommandLines] lists them.
 @NullMarked
 package io.tamada.cli;
 

@@ -1,5 +1,5 @@
-/// What the commands share: where the cluster is, questions to its members, tables and other ways
-/// to write an answer, exit codes.
+/// The code that all commands share: locating the cluster, requests to its members, tables and
+/// other output formats, and exit codes.
 @NullMarked
 package io.tamada.command;
 

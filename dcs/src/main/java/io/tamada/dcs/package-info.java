@@ -1,5 +1,6 @@
-/// The cluster's shared state in etcd v3: the port of the core over etcd's primitives, in the
-/// layout of Patroni's keys. No threads and no gRPC here: this package runs in the simulator too.
+/// Stores the cluster's shared state in etcd v3 with Patroni's key layout, by implementing the
+/// core's ports on etcd's primitives. This package uses neither threads nor gRPC, because it also
+/// runs in the simulator.
 @NullMarked
 package io.tamada.dcs;
 

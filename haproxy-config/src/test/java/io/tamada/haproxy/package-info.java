@@ -1,4 +1,4 @@
-/// Tests against a real HAProxy with small members made of the JDK's own HTTP server and sockets.
+/// Tests against a real HAProxy, with stub members built from the JDK's HTTP server and sockets.
 @NullMarked
 package io.tamada.haproxy;
 

@@ -1,8 +1,8 @@
-/// The HTTP API of an agent, with Patroni's paths and documents.
+/// The REST API of an agent, with Patroni's paths and documents.
 ///
-/// `health` judges, `document` renders, `http` serves, `peer` asks other members. A request is
-/// answered from what the loop and the status probe have hung up: no SQL, no call to etcd, no
-/// lock.
+/// `health` evaluates health checks, `document` defines the responses, `http` serves them, and
+/// `peer` queries other members. Health checks and status requests are answered from the state that
+/// the HA loop and the status probe have published, without SQL, etcd calls or locks.
 @NullMarked
 package io.tamada.rest;
 

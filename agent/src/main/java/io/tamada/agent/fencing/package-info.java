@@ -1,5 +1,6 @@
-/// What stops PostgreSQL when the loop does not: the deadman's thread and the kernel's watchdog.
-/// It shares no lock with the loop. [FencingLadder] tells the loop which fences stand.
+/// The fencing layers that stop PostgreSQL when the HA loop does not: the fencing thread and the
+/// kernel watchdog. They share no lock with the HA loop. [FencingLadder] reports to the HA loop
+/// which layers are available.
 @NullMarked
 package io.tamada.agent.fencing;
 

@@ -1,6 +1,5 @@
-/// The agent's end of the guard, a small program that outlives the agent and stops a primary whose
-/// deadline has passed. Here it is started, spoken to and looked after; its source is in
-/// `src/main/c`.
+/// Starts, supervises and communicates with the guard. The guard is a small program that survives
+/// the agent and stops a primary whose write deadline has passed. Its source is in `src/main/c`.
 @NullMarked
 package io.tamada.agent.guard;
 

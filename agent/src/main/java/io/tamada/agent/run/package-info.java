@@ -1,5 +1,5 @@
-/// What one running agent needs around its loop: the loop's thread and log, signals, systemd, a
-/// reload. The settings are translated here into what each other module asks for.
+/// The runtime support for the HA loop: its thread and log, signal handling, systemd notifications
+/// and configuration reloads.
 @NullMarked
 package io.tamada.agent.run;
 

@@ -1,4 +1,5 @@
-/// The arrows between the modules, which library each of them may see, and what the manual names.
+/// Tests of the dependencies between the modules, the libraries that each module may use, and the
+/// names that the manual mentions.
 @NullMarked
 package io.tamada.chaos.architecture;
 

@@ -1,5 +1,5 @@
-/// Speed and memory of a real cluster, beside Patroni on the same machine. Not a test: figures
-/// depend on the machine, and nothing fails because of them.
+/// Benchmarks that compare the speed and memory use of a real cluster with Patroni's on the same
+/// machine. They are not tests: the results depend on the machine and never fail the build.
 @NullMarked
 package io.tamada.chaos.bench;
 

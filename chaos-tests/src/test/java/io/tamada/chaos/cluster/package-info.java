@@ -1,6 +1,6 @@
-/// Real clusters on one machine: etcd, agents and PostgreSQL as processes of their own, killed,
-/// stopped and brought back, while a ledger of acknowledged writes is kept. What an agent says of
-/// itself is never the proof; the ledger and the servers are.
+/// Tests of real clusters on one machine. They run etcd, the agents and PostgreSQL as separate
+/// processes, and kill, suspend and restart them while a ledger records the acknowledged writes.
+/// The evidence is always the ledger and the servers, never an agent's own report.
 @NullMarked
 package io.tamada.chaos.cluster;
 

@@ -1,9 +1,10 @@
-/// Whole nodes in containers, driven by Testcontainers: how they find each other, come, go and
-/// move, under a writer. Only with `-Dtamada.containers=true`, and an image named `tamada`.
+/// Tests of nodes with managed etcd in containers, driven by Testcontainers. They check how nodes
+/// discover each other, join, leave and move while a client writes. They run only with
+/// `-Dtamada.containers=true` and need an image named `tamada`.
 ///
-/// A class marked [Shipped] is for `./tamada test --shipped` instead: what a newcomer meets first,
-/// with packages made before. `./tamada test --shipped CLASS` runs it alone. All of them have 20
-/// minutes on two cores.
+/// Classes marked [Shipped] run with `./tamada test --shipped` instead. They test a new user's
+/// first steps with previously built packages. `./tamada test --shipped CLASS` runs one of them.
+/// Together they may take 20 minutes on two cores.
 @NullMarked
 package io.tamada.chaos.containers;
 

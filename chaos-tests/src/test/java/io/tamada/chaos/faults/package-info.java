@@ -1,5 +1,6 @@
-/// Faults done to clusters of real processes, and what may be seen of them: a table of rows, each
-/// repeated, with writers pinned to every node and a judge that reads their acknowledgements.
+/// Fault injection tests on clusters of real processes. A table lists each fault and its permitted
+/// effects, and each row is run repeatedly. A writer is pinned to every node, and a checker
+/// evaluates the acknowledged writes.
 @NullMarked
 package io.tamada.chaos.faults;
 

@@ -1,5 +1,5 @@
-/// The membership simulator: the real loop of many nodes, over thousands of virtual days, beside
-/// lists that lie, networks that part and disks that vanish.
+/// The membership simulator. It runs the real membership loop of many nodes for thousands of
+/// virtual days, with incorrect discovery results, network partitions and lost disks.
 @NullMarked
 package io.tamada.chaos.membership;
 

@@ -1,6 +1,6 @@
-/// A whole cluster in one thread and in virtual time: the real loop, rules and store codec over
-/// a simulated etcd, PostgreSQL, network and clock. Everything follows from one seed, so every
-/// failure replays. See docs/adr/0005.
+/// The cluster simulator. It runs the real HA loop, rules and DCS codec on one thread in virtual
+/// time, against a simulated etcd, PostgreSQL, network and clock. A single seed determines each
+/// run, so every failure can be replayed. See docs/adr/0005.
 @NullMarked
 package io.tamada.chaos.simulation;
 

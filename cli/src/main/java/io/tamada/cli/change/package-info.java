@@ -1,4 +1,5 @@
-/// Commands that change a cluster: who leads, pauses, restarts, the dynamic configuration.
+/// The commands that change a cluster: its leader, maintenance mode, restarts and the dynamic
+/// configuration.
 @NullMarked
 package io.tamada.cli.change;
 

@@ -1,5 +1,5 @@
-/// The cluster as its members describe it over REST, for what only looks on: the demo, and the
-/// command that configures HAProxy.
+/// Reads the state of a cluster from the REST API of its members. It serves read-only clients: the
+/// demo and the command that configures HAProxy.
 @NullMarked
 package io.tamada.cli.cluster;
 

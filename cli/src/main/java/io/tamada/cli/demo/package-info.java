@@ -1,9 +1,9 @@
-/// A whole cluster on one machine, to look at and to break: etcd, agents, HAProxy and a writer.
+/// Runs a demonstration cluster on one machine, with etcd, agents, HAProxy and a writing client, so
+/// that users can observe it and inject failures.
 ///
-/// `DemoRun` is the story; beside it are leaves without processes in them (`NodeYaml`,
-/// `MembersTable`, `Ledger`, `KillScript`) and the edges (`Child`, `Writer`, `Screen`,
-/// `Keyboard`). Nothing in here knows more of a cluster than its users do: YAML files, REST, SQL
-/// and signals.
+/// `DemoRun` controls the demo. `NodeYaml`, `MembersTable`, `Ledger` and `KillScript` are pure
+/// logic, while `Child`, `Writer`, `Screen` and `Keyboard` perform I/O. The demo uses only the
+/// interfaces that users have: YAML files, REST, SQL and signals.
 @NullMarked
 package io.tamada.cli.demo;
 

@@ -1,4 +1,4 @@
-/// `tamada doctor`: looks for what is wrong or may go wrong, and says what to do.
+/// Implements `tamada doctor`, which finds current and potential problems and recommends fixes.
 @NullMarked
 package io.tamada.cli.doctor;
 

@@ -1,4 +1,4 @@
-/// The user's editor: a program that is waited for, in the foreground, by commands for operators.
+/// Runs the user's editor in the foreground for operator commands, and waits for it to exit.
 @NullMarked
 package io.tamada.cli.editor;
 

@@ -1,4 +1,4 @@
-/// Generates HAProxy's configuration, keeps an external HAProxy in line with the cluster's members,
+/// Generates HAProxy's configuration, synchronizes an external HAProxy with the cluster's members,
 /// and finds members that a proxy does not check.
 @NullMarked
 package io.tamada.cli.haproxy;

@@ -1,5 +1,5 @@
-/// A location API as hosting platforms have one, small, for demonstrations and tests: it says where
-/// the instances of an application are, or lies about it.
+/// A small location API, like those of hosting platforms, for demonstrations and tests. It lists
+/// the addresses of an application's instances, and can return faulty responses on purpose.
 @NullMarked
 package io.tamada.cli.locationapi;
 

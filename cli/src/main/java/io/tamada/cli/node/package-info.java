@@ -1,4 +1,4 @@
-/// Commands for a whole node: running one, and what an operator asks of it inside its container.
+/// The commands that run a node with managed etcd, and that administer it inside its container.
 @NullMarked
 package io.tamada.cli.node;
 

@@ -1,4 +1,4 @@
-/// Commands about connections to the servers: the string that a client needs, and queries.
+/// The commands that print a client's connection string and run queries on the servers.
 @NullMarked
 package io.tamada.cli.query;
 

@@ -1,4 +1,4 @@
-/// What is handed to others: an archive for a bug report, and the story of a failover.
+/// The commands that produce reports to share: an archive for a bug report and a failover report.
 @NullMarked
 package io.tamada.cli.report;
 

@@ -1,4 +1,4 @@
-/// `tamada setup`: makes a node of this machine, or takes one over from Patroni.
+/// Implements `tamada setup`, which configures this machine as a node or migrates it from Patroni.
 @NullMarked
 package io.tamada.cli.setup;
 

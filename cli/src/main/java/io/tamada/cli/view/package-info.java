@@ -1,5 +1,4 @@
-/// Commands that show a cluster: its members, its history, its events, and why things are as they
-/// are.
+/// The commands that show the state of a cluster, such as its members and its history.
 @NullMarked
 package io.tamada.cli.view;
 

@@ -1,6 +1,6 @@
-/// Patroni's documents in the store: JSON to the core's terms and back, field for field. What
-/// others have written is read leniently; what cannot be read never takes the rest of the view
-/// with it.
+/// Converts between Patroni's JSON documents in the DCS and the core's types, field by field.
+/// Documents from other writers are parsed leniently, and an unreadable document never invalidates
+/// the rest of the cluster view.
 @NullMarked
 package io.tamada.dcs.codec;
 

@@ -1,6 +1,6 @@
-/// etcd over gRPC: one plain channel an endpoint, a deadline on every call, and one endpoint at a
-/// time until it fails. The messages are jetcd's generated ones; its client is not used (see
-/// docs/adr/0003).
+/// The gRPC client for etcd. It has one plain channel per endpoint, sets a deadline on every call,
+/// and uses one endpoint until that endpoint fails. It uses jetcd's generated messages but not
+/// jetcd's client (see docs/adr/0003).
 @NullMarked
 package io.tamada.dcs.grpc;
 

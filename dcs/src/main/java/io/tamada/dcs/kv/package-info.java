@@ -1,5 +1,6 @@
-/// etcd's primitives on bytes, and nothing of the cluster: the seam between the rules of the
-/// store, which run in the simulator too, and the wire, which does not.
+/// The key-value primitives of etcd, on bytes and without any knowledge of the cluster. This
+/// interface separates the DCS logic, which also runs in the simulator, from the network client,
+/// which does not.
 @NullMarked
 package io.tamada.dcs.kv;
 

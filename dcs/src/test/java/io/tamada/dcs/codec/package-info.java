@@ -1,4 +1,4 @@
-/// Patroni's documents, read and written.
+/// Tests of reading and writing Patroni's DCS documents.
 @NullMarked
 package io.tamada.dcs.codec;
 

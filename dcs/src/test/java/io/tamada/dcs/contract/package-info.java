@@ -1,4 +1,4 @@
-/// What every cluster store over any etcd, real or simulated, has to keep.
+/// The contract tests that every cluster store must pass, on both real and simulated etcd.
 @NullMarked
 package io.tamada.dcs.contract;
 

@@ -1,4 +1,4 @@
-/// Real etcd servers for tests.
+/// Starts real etcd servers for tests.
 @NullMarked
 package io.tamada.dcs.etcd;
 

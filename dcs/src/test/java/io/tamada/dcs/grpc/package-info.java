@@ -1,4 +1,4 @@
-/// The wire, tried against real etcd servers.
+/// Tests of the gRPC client against real etcd servers.
 @NullMarked
 package io.tamada.dcs.grpc;
 

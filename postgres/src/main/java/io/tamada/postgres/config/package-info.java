@@ -1,5 +1,5 @@
-/// The configuration that the server gets: `postgresql.conf`, `pg_hba.conf` and `pg_ident.conf`,
-/// what goes into them, and whether a server would start with it.
+/// Generates the server's `postgresql.conf`, `pg_hba.conf` and `pg_ident.conf`, and checks whether
+/// the server would start with them.
 @NullMarked
 package io.tamada.postgres.config;
 

@@ -1,4 +1,4 @@
-/// Makes this instance a copy of another one: by a base backup, a user's script, or a rewind.
+/// Makes this instance a copy of another one with a base backup, a user's script or `pg_rewind`.
 @NullMarked
 package io.tamada.postgres.copy;
 

@@ -1,4 +1,4 @@
-/// The clients of `tamada drill`: a role and a table of their own, and what they notice.
+/// The test clients of `tamada drill`, which use their own role and table and record the results.
 @NullMarked
 package io.tamada.postgres.drill;
 

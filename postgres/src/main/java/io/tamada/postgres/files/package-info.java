@@ -1,5 +1,5 @@
-/// What lies on the disk: the data directory, what PostgreSQL's own files in it say, and the
-/// agent's records beside it. Nothing here needs a server that runs.
+/// Accesses the data directory, PostgreSQL's own files in it, and the records that the agent keeps
+/// next to it. Nothing in this package needs a running server.
 @NullMarked
 package io.tamada.postgres.files;
 

@@ -1,4 +1,4 @@
-/// What a user has the agent run at certain moments, and when those moments are.
+/// Runs the user's callbacks and hook scripts, and detects the events that trigger them.
 @NullMarked
 package io.tamada.postgres.hooks;
 

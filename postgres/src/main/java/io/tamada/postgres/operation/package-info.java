@@ -1,5 +1,5 @@
-/// Operations on the instance that take their time and of which one runs at once: initdb, start,
-/// stop, promotion, and what belongs to them.
+/// The long-running tasks on the instance, such as initdb, start, stop and promotion. Only one of
+/// them runs at a time.
 @NullMarked
 package io.tamada.postgres.operation;
 

@@ -1,5 +1,5 @@
-/// What a pooler needs of PostgreSQL: a role that looks passwords up, the server's rules for
-/// clients, and word of when a server takes them.
+/// The PostgreSQL support for a connection pooler: a role for password lookups, the server's client
+/// authentication rules, and detection of when a server accepts clients.
 @NullMarked
 package io.tamada.postgres.pooler;
 

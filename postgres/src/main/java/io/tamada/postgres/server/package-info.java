@@ -1,5 +1,5 @@
-/// The server that runs: its processes, its sessions, what it answers, and the commands that take
-/// it only a moment. [InstanceParts] hands all of this to the operations.
+/// Accesses the running server: its processes, sessions and status, and the commands that complete
+/// quickly. [InstanceParts] provides these to the long-running tasks.
 @NullMarked
 package io.tamada.postgres.server;
 

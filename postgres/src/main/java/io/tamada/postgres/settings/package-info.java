@@ -1,5 +1,5 @@
-/// What a user has configured for this instance, as the rest of the module reads it: a value that
-/// is made elsewhere, from a settings file or by a test.
+/// The user's settings for this instance, in the form that the rest of the module reads. They are
+/// created outside this module, from a configuration file or by a test.
 @NullMarked
 package io.tamada.postgres.settings;
 

@@ -1,4 +1,4 @@
-/// Replication slots: creates, drops and advances them, and copies logical ones to a standby.
+/// Creates, drops and advances replication slots, and copies logical slots to a standby.
 @NullMarked
 package io.tamada.postgres.slot;
 

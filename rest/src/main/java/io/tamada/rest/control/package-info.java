@@ -1,5 +1,6 @@
-/// What people and tools ask of a cluster: other leaders, other settings, restarts. Answers, status
-/// codes and short texts are Patroni's, since scripts read them.
+/// Handles the requests that change a cluster, such as leader changes, configuration changes and
+/// restarts. The responses, status codes and short messages match Patroni's, because scripts depend
+/// on them.
 @NullMarked
 package io.tamada.rest.control;
 

@@ -1,5 +1,5 @@
-/// The documents of the API, field by field as Patroni's own tools and common monitoring checks
-/// read them. Additions of ours stand under one key, `tamada`.
+/// The response documents of the REST API. Their fields match what Patroni's tools and common
+/// monitoring checks read. Tamada's additions are grouped under the key `tamada`.
 @NullMarked
 package io.tamada.rest.document;
 

@@ -1,5 +1,5 @@
-/// How nodes of one cluster recognise each other before they share a store: both prove that they
-/// have the cluster's secret, and neither sends it.
+/// The discovery handshake, by which the nodes of a cluster authenticate each other before they
+/// share a DCS. Both sides prove that they know the cluster's secret without sending it.
 @NullMarked
 package io.tamada.rest.greeting;
 

@@ -1,4 +1,4 @@
-/// Whether a health check passes, as a pure function of what the agent knows.
+/// Decides whether a health check passes, as a pure function of the agent's state.
 @NullMarked
 package io.tamada.rest.health;
 

@@ -1,4 +1,4 @@
-/// How a request becomes an answer: paths, parameters, verbs, connections and their limits.
+/// The HTTP server, which handles connections and their limits, methods, paths and parameters.
 @NullMarked
 package io.tamada.rest.http;
 

@@ -1,4 +1,4 @@
-/// The client side: asking other members for their status in a leader race.
+/// The client side of the REST API, which queries other members, for example in a leader race.
 @NullMarked
 package io.tamada.rest.peer;
 

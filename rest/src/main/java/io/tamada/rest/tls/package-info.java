@@ -1,4 +1,4 @@
-/// TLS material from PEM files, for the server and for asking peers.
+/// Loads TLS certificates and keys from PEM files, for the server and for requests to peers.
 @NullMarked
 package io.tamada.rest.tls;
 

@@ -1,4 +1,4 @@
-/// Tests of the package of the same name.
+/// Tests of the health check rules.
 @NullMarked
 package io.tamada.rest.health;
 

@@ -1,4 +1,4 @@
-/// Tests of the package of the same name.
+/// Tests of the HTTP server.
 @NullMarked
 package io.tamada.rest.http;
 

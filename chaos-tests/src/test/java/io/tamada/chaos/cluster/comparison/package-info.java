@@ -1,6 +1,6 @@
-/// The same requests and commands, put to a cluster of Patroni and to one of Tamada, and the
-/// answers side by side. A difference is either listed with its reason or fails the test; so does
-/// a listed one that is no longer seen.
+/// Sends the same requests and commands to a Patroni cluster and a Tamada cluster, and compares the
+/// responses. Every difference must be listed with its reason. An unlisted difference fails the
+/// test, and so does a listed one that no longer occurs.
 @NullMarked
 package io.tamada.chaos.cluster.comparison;
 

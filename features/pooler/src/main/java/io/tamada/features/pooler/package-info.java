@@ -1,5 +1,5 @@
-/// Two PgBouncers beside the server: one points at the leader, the other at a standby. Each lets
-/// its clients wait while its server is away, and before a planned stop.
+/// Runs two PgBouncer instances on each node. One routes to the leader and the other to a standby.
+/// Each makes its clients wait while its server is unavailable and before a planned stop.
 @NullMarked
 package io.tamada.features.pooler;
 
