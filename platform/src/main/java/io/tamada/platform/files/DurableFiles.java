@@ -21,7 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Files that are there whole or not at all, and stay there after a power loss.
+/// Writes files atomically and durably, so that a file is never partially written and survives a
+/// power failure.
 public final class DurableFiles {
 
     private static final String OWNER_ONLY = "rw-------";
@@ -29,8 +30,8 @@ public final class DurableFiles {
 
     private DurableFiles() {}
 
-    /// Writes a file, readable by its owner only, by way of a temporary one; says whether its
-    /// content has changed.
+    /// Replaces a file through a temporary file, and makes it readable only by its owner. Returns
+    /// whether the content has changed.
     public static boolean replace(Path file, String content) throws IOException {
         if (content.equals(readOrNull(file))) {
             return false;
@@ -41,9 +42,9 @@ public final class DurableFiles {
         return true;
     }
 
-    /// The same for a file that is the user's as well: who may read it stays as it was, a link
-    /// stays a link, and what cannot be replaced, such as a file that is mounted, is written in
-    /// place. A new one may be read by the group that may look into its directory.
+    /// Works like [#replace] for a file that the user also manages. Permissions and symbolic links
+    /// are preserved. A file that cannot be replaced, such as a bind mount, is written in place. A
+    /// new file is readable by the group if its directory is.
     public static boolean rewrite(Path file, String content) throws IOException {
         if (content.equals(readOrNull(file))) {
             return false;
@@ -66,7 +67,7 @@ public final class DurableFiles {
         try {
             Files.move(temporary, real, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException mounted) {
-            // There is room for it: the other one was written.
+            // There is enough disk space to write in place, because the temporary file was written.
             Files.delete(temporary);
             write(real, content);
         }
@@ -96,7 +97,7 @@ public final class DurableFiles {
         return PosixFilePermissions.fromString(isGroups ? GROUP_READS : OWNER_ONLY);
     }
 
-    /// @return a file beside the other one, complete and on the disk.
+    /// @return a temporary file in the same directory, completely written and flushed to disk.
     private static Path draft(Path file, String content, Set<PosixFilePermission> mode)
             throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tamada-new");
@@ -105,7 +106,7 @@ public final class DurableFiles {
                 temporary,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
         write(temporary, content);
-        // Whatever the umask is.
+        // The mode is set explicitly so that it does not depend on the umask.
         Files.setPosixFilePermissions(temporary, mode);
         return temporary;
     }
@@ -149,7 +150,7 @@ public final class DurableFiles {
         }
         try (var entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
-                // What a freshly made file system brings with it.
+                // A newly created file system already contains this directory.
                 if (!entry.getFileName().toString().equals("lost+found")) {
                     return false;
                 }
@@ -158,7 +159,7 @@ public final class DurableFiles {
         }
     }
 
-    /// Deletes a tree without following links. What is gone already is no failure.
+    /// Deletes a directory tree without following links. Files that no longer exist are ignored.
     public static void deleteTree(Path root) throws IOException {
         if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             return;
@@ -194,7 +195,7 @@ public final class DurableFiles {
                 });
     }
 
-    /// Deletes what is in a directory, and keeps the directory: it may be a mount point.
+    /// Deletes the contents of a directory but keeps the directory, which may be a mount point.
     public static void deleteContents(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
@@ -208,7 +209,7 @@ public final class DurableFiles {
         }
     }
 
-    /// Bytes in the files of a tree, links not followed.
+    /// Returns the total size in bytes of the files in a directory tree, without following links.
     public static long size(Path root) throws IOException {
         long[] bytes = {0};
         Files.walkFileTree(
@@ -222,7 +223,7 @@ public final class DurableFiles {
 
                     @Override
                     public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
-                        // Such as root's lost+found.
+                        // Unreadable entries, such as a `lost+found` that root owns, are skipped.
                         return FileVisitResult.CONTINUE;
                     }
                 });

@@ -18,14 +18,17 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// How peers with an https URL are asked. Patroni's rule for agents: without a client certificate
-/// of their own they do not verify the peer; with one they verify its chain against `cacert`, but
-/// not the host name, because members are often addressed by IP.
+/// The TLS settings for requests to members with an `https` URL. They follow Patroni's rule: an
+/// agent without a client certificate does not verify the peer. An agent with one verifies the
+/// peer's chain against `cacert`, but not the host name, because members are often addressed by IP
+/// address.
 ///
-/// @param authorityFile `ctl.cacert` or `restapi.cafile`; null means the JVM's own authorities.
-/// @param certificateFile `ctl.certfile` or `restapi.certfile`; null means no verification.
-/// @param isOnlyShown for an API that asks for a certificate and does without: it is shown where
-///     the authorities would take it for a client's, and peers are not verified all the same.
+/// @param authorityFile `ctl.cacert` or `restapi.cafile`; null for the certificate authorities of
+///     the Java runtime.
+/// @param certificateFile `ctl.certfile` or `restapi.certfile`; null disables verification.
+/// @param isOnlyShown whether the API requests a client certificate without requiring one. The
+///     certificate is then presented only if the CA would accept it for a client, and peers are not
+///     verified.
 public record PeerTls(
         @Nullable Path authorityFile,
         @Nullable Path certificateFile,
@@ -52,7 +55,7 @@ public record PeerTls(
                 + "]";
     }
 
-    /// Others than before when one of the files is another.
+    /// Returns values that change whenever one of the files changes.
     List<String> stamps() {
         return Renewed.stamps(Arrays.asList(authorityFile, certificateFile, keyFile));
     }
@@ -67,7 +70,8 @@ public record PeerTls(
         return context;
     }
 
-    /// A server that is shown another one ends the handshake, even where it would do without.
+    /// Returns whether the CA accepts the certificate for a client. A server aborts the handshake
+    /// on an untrusted certificate, even if a certificate is optional.
     private boolean isTaken(Path file) throws TlsFileException {
         if (authorityFile == null) {
             return false;
@@ -85,7 +89,8 @@ public record PeerTls(
         }
     }
 
-    /// Accepts every certificate, where an operator asks for that.
+    /// Returns trust managers that accept every certificate, for an operator who has disabled
+    /// verification.
     public static TrustManager[] anyPeer() {
         return new TrustManager[] {new AnyPeer()};
     }
@@ -97,7 +102,7 @@ public record PeerTls(
         return authorityFile == null ? null : PemFiles.trust(authorityFile);
     }
 
-    /// Accepts every certificate: the channel is encrypted, the peer is not authenticated.
+    /// Accepts every certificate, so the connection is encrypted but the peer is not authenticated.
     public static class AnyPeer extends X509ExtendedTrustManager {
 
         @Override

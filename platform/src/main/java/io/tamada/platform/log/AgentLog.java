@@ -11,11 +11,12 @@ import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// The log of this process: installs itself as the only handler of `java.util.logging`, which
-/// slf4j writes to.
+/// The log of this process. It installs itself as the only handler of `java.util.logging`, to which
+/// SLF4J writes.
 public final class AgentLog implements AutoCloseable {
 
-    /// Libraries that report their inner life; only their warnings concern an operator.
+    /// These libraries log internal details. Only their warnings and errors are relevant to an
+    /// operator.
     private static final List<String> CHATTY =
             List.of(
                     "io.netty",
@@ -29,14 +30,15 @@ public final class AgentLog implements AutoCloseable {
                     "jdk",
                     "javax");
 
-    /// Those that warn of what we say in our own words, with pages of their own.
+    /// These loggers write long warnings about problems that the agent already reports itself.
     private static final List<String> DOUBLED = List.of("io.grpc.internal.ManagedChannelImpl");
 
     private static final AtomicReference<@Nullable AgentLog> INSTALLED = new AtomicReference<>();
 
     private final LogQueue queue;
 
-    /// java.util.logging forgets the level of a logger that nobody refers to.
+    /// The loggers are referenced here because `java.util.logging` holds them weakly, and their
+    /// levels would be lost in a garbage collection.
     private List<Logger> configured = List.of();
 
     private AgentLog(LogQueue queue) {
@@ -45,7 +47,7 @@ public final class AgentLog implements AutoCloseable {
 
     /// Takes over all logging of the process.
     ///
-    /// @throws IOException when `log.dir` cannot be written to.
+    /// @throws IOException if `log.dir` is not writable.
     public static AgentLog start(LogSettings settings) throws IOException {
         LogQueue queue = new LogQueue(settings, sink(settings));
         AgentLog log = new AgentLog(queue);
@@ -58,15 +60,16 @@ public final class AgentLog implements AutoCloseable {
         return log;
     }
 
-    /// The log of this process, or null before it was started.
+    /// Returns the log of this process, or null if it has not been started.
     public static @Nullable AgentLog installed() {
         return INSTALLED.get();
     }
 
-    /// Takes changed settings over; nothing that waits is lost. A file is opened anew, because
-    /// somebody may have moved it away.
+    /// Applies changed settings without losing queued records. The log file is reopened, because it
+    /// may have been moved.
     ///
-    /// @throws IOException when the new `log.dir` cannot be written to; the log stays as it was.
+    /// @throws IOException if the new `log.dir` is not writable. The previous settings then remain
+    ///     in effect.
     public synchronized void reload(LogSettings next) throws IOException {
         queue.replace(next, sink(next));
         applyLevels(next);
@@ -100,7 +103,7 @@ public final class AgentLog implements AutoCloseable {
             logger.setLevel(Level.SEVERE);
             loggers.add(logger);
         }
-        // The longer name is the more specific one, and has the last word.
+        // A longer name is more specific, so it is applied later and takes precedence.
         List<Map.Entry<String, LogSettings.Level>> chosen =
                 new ArrayList<>(next.loggers().entrySet());
         chosen.sort(Comparator.comparingInt(entry -> entry.getKey().length()));
@@ -124,13 +127,14 @@ public final class AgentLog implements AutoCloseable {
         };
     }
 
-    /// Records that wait to be written: `logger_queue_size` of `/patroni`.
+    /// Returns the number of records that are waiting to be written, which `/patroni` reports as
+    /// `logger_queue_size`.
     public int queueSize() {
         return queue.size();
     }
 
-    /// Records that were lost because the queue was full or a write failed:
-    /// `logger_records_lost` of `/patroni`.
+    /// Returns the number of records that were lost because the queue was full or a write failed,
+    /// which `/patroni` reports as `logger_records_lost`.
     public long recordsLost() {
         return queue.lost();
     }
@@ -139,7 +143,7 @@ public final class AgentLog implements AutoCloseable {
         return queue.lastLines();
     }
 
-    /// Writes what waits, for at most a second.
+    /// Writes the queued records, waiting for at most one second.
     @Override
     public void close() {
         INSTALLED.compareAndSet(this, null);

@@ -3,10 +3,10 @@ package io.tamada.platform.log;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Says why the agent ends, at the level that Patroni has for it and SLF4J has not.
+/// Logs why the agent exits at the level `CRITICAL`, which Patroni has but SLF4J does not.
 public final class Critical {
 
-    /// Above an error, as in Python.
+    /// As in Python, this level is more severe than `ERROR`.
     static final Level LEVEL = new CriticalLevel();
 
     private Critical() {}

@@ -13,7 +13,8 @@ import java.util.logging.LogRecord;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Makes the line of a record, by a pattern with Python's places (`%(levelname)-8s`) or as JSON.
+/// Formats a log record, either with a pattern of Python placeholders such as `%(levelname)-8s` or
+/// as JSON.
 final class LineLayout {
 
     private static final Pattern PLACE =
@@ -35,7 +36,7 @@ final class LineLayout {
                         : Strftime.formatter(settings.dateFormat());
     }
 
-    /// @param message the finished text of the record, see [LogQueue].
+    /// @param message the formatted message of the record, as produced by [LogQueue].
     String line(LogRecord record, String message, String threadName) {
         return switch (settings.type()) {
             case PLAIN -> plain(record, message, threadName);
@@ -58,7 +59,8 @@ final class LineLayout {
         return line.toString();
     }
 
-    /// Python's width: digits, a leading minus for left, a leading zero for zeros.
+    /// Applies a Python field width. A leading minus aligns the text to the left, and a leading
+    /// zero pads it with zeros.
     private static String padded(String text, String flags) {
         String digits = flags.replaceAll("[^0-9].*$|^[-+ #]+", "");
         int point = flags.indexOf('.');

@@ -12,11 +12,11 @@ import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import org.jspecify.annotations.Nullable;
 
-/// A queue of records in front of a sink, emptied by one thread. Logging never waits for the
-/// sink: a record that finds the queue full is lost and counted.
+/// A bounded queue of log records, which one thread writes to a sink. Logging never waits for the
+/// sink. If the queue is full, the record is dropped and counted.
 final class LogQueue extends Handler {
 
-    /// How long the end of the process may be held up by a sink that does not take its lines.
+    /// The longest time for which a blocked sink may delay the exit of the process.
     private static final Duration LONGEST_FAREWELL = Duration.ofSeconds(1);
 
     private static final int LINES_KEPT = 50;
@@ -24,7 +24,7 @@ final class LogQueue extends Handler {
 
     private record Entry(LogRecord record, String message, String threadName) {}
 
-    /// How lines look and where they go; replaced as one by a reload.
+    /// The format and the destination of log lines, which a reload replaces together.
     private record Output(LogSettings settings, LineLayout layout, LogSink sink) {}
 
     private final Object lock = new Object();
@@ -65,7 +65,7 @@ final class LogQueue extends Handler {
         }
     }
 
-    /// Records that wait, the one being written included.
+    /// Returns the number of queued records, including the one that is being written.
     int size() {
         synchronized (lock) {
             return waiting.size() + (writing ? 1 : 0);
@@ -93,7 +93,7 @@ final class LogQueue extends Handler {
         }
     }
 
-    /// The text is made here, by the one who logs: its arguments may change afterwards.
+    /// The message is formatted on the calling thread, because its arguments may change later.
     @Override
     public void publish(LogRecord record) {
         if (!isLoggable(record)) {
@@ -195,17 +195,17 @@ final class LogQueue extends Handler {
             try {
                 sink.close();
             } catch (IOException _) {
-                // A log file that cannot be closed has nothing left to tell.
+                // Nothing more is written to this sink, so the failure is harmless.
             }
         }
     }
 
     @Override
     public void flush() {
-        // Every line goes to the sink as it is written.
+        // The sink does not buffer lines, so there is nothing to flush.
     }
 
-    /// Writes what waits, for a bounded time.
+    /// Writes the queued records, waiting for at most [#LONGEST_FAREWELL].
     @Override
     public void close() {
         synchronized (lock) {

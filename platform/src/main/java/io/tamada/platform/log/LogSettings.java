@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The agent's own log: `log` in the file.
+/// The settings of the agent's log, from the `log` section of the configuration file.
 ///
-/// @param pattern the line's layout with Python's `%(name)s` places; for JSON only its fields
-///     count.
-/// @param jsonFields what a JSON line holds, in order.
-/// @param dateFormat for strftime; null means `2026-01-02 03:04:05,678`.
-/// @param maximumQueued records that may wait for a slow disk before further ones are lost.
-/// @param directory where `patroni.log` is written; null means standard error.
-/// @param fileMode permission bits of the file; null leaves them to the umask.
-/// @param loggers levels for single loggers by name.
-/// @param staticFields added to every JSON line.
+/// @param pattern the layout of a line, with Python placeholders such as `%(name)s`. For JSON, only
+///     the field names in it are relevant.
+/// @param jsonFields the fields of a JSON line, in order.
+/// @param dateFormat a `strftime` format; null for the format `2026-01-02 03:04:05,678`.
+/// @param maximumQueued how many records may wait for a slow disk before further records are
+///     dropped.
+/// @param directory the directory of `patroni.log`; null for standard error.
+/// @param fileMode the permission bits of the file; null if the umask determines them.
+/// @param loggers the levels of individual loggers, by name.
+/// @param staticFields the fields that are added to every JSON line.
 public record LogSettings(
         Type type,
         Level level,
@@ -54,13 +55,13 @@ public record LogSettings(
                     Map.of(),
                     Map.of());
 
-    /// The shape of a line.
+    /// The format of a log line.
     public enum Type {
         PLAIN,
         JSON
     }
 
-    /// Python's levels, which the file names.
+    /// The log levels of Python, whose names the configuration file uses.
     public enum Level {
         DEBUG,
         INFO,
@@ -69,7 +70,7 @@ public record LogSettings(
         CRITICAL
     }
 
-    /// A field of a record and the key it gets in a JSON line.
+    /// A field of a log record and its key in a JSON line.
     public record Field(String name, String key) {}
 
     public LogSettings {

@@ -6,15 +6,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// Where finished lines go. Only the writing thread calls it; it may block.
+/// The destination of formatted log lines. Only the writer thread calls a sink, so a sink may
+/// block.
 interface LogSink {
 
-    /// Writes one line and its line end.
+    /// Writes one line, followed by a line terminator.
     void write(String line) throws IOException;
 
     default void close() throws IOException {}
 
-    /// Standard error, unbuffered, left open at the end.
+    /// Returns an unbuffered sink for standard error. Closing the sink leaves the stream open.
     static LogSink standardError() {
         OutputStream stream = new FileOutputStream(FileDescriptor.err);
         return line -> stream.write((line + "\n").getBytes(StandardCharsets.UTF_8));

@@ -12,8 +12,9 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `patroni.log` in a directory. When the next line would pass the size, the file becomes
-/// `patroni.log.1`, the one before it `patroni.log.2`, and so on up to the number kept.
+/// Writes `patroni.log` in a directory. When the next line would exceed the size limit, the file is
+/// renamed to `patroni.log.1`, the previous one to `patroni.log.2`, and so on up to the configured
+/// number of files.
 final class RotatingFile implements LogSink {
 
     static final String NAME = "patroni.log";
@@ -46,7 +47,7 @@ final class RotatingFile implements LogSink {
     }
 
     private void rotate() throws IOException {
-        // Somebody else may have moved the file away, or removed it.
+        // Another process may have moved or deleted the file.
         if (Files.exists(file)) {
             // Only the files before the first gap move, because the limit may be very large.
             int free = 1;
@@ -64,7 +65,7 @@ final class RotatingFile implements LogSink {
         reopen();
     }
 
-    /// When a new file cannot be had, the former stream stays.
+    /// If the new file cannot be opened, the previous stream stays in use.
     private void reopen() throws IOException {
         OutputStream fresh = open(file, mode);
         stream.close();
@@ -94,7 +95,7 @@ final class RotatingFile implements LogSink {
         return stream;
     }
 
-    /// The nine permission bits, from the owner's read down to the others' execute.
+    /// Converts the nine permission bits, which run from owner read down to others execute.
     private static Set<PosixFilePermission> permissions(int mode) {
         Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
         PosixFilePermission[] all = PosixFilePermission.values();

@@ -4,8 +4,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
-/// Turns a strftime format (as in Python's `time.strftime`) into a formatter. An unknown letter
-/// stays as it is written.
+/// Converts a format of Python's `time.strftime` into a formatter. An unknown directive is copied
+/// literally.
 final class Strftime {
 
     private Strftime() {}

@@ -1,5 +1,5 @@
-/// The agent's log: lines in Patroni's layout, written by one thread behind a bounded queue, so
-/// that a hung disk or a full pipe never holds up the one who logs.
+/// The agent's log, in Patroni's format. One thread writes the lines from a bounded queue, so that
+/// a hung disk or a full pipe never blocks the thread that logs.
 @NullMarked
 package io.tamada.platform.log;
 

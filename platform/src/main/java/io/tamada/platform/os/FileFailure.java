@@ -7,12 +7,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/// Says what a file system has refused. The message of its exceptions is often the bare path.
+/// Describes file system errors, whose exception message is often only the path.
 public final class FileFailure {
 
     private FileFailure() {}
 
-    /// Path and cause, such as `/var/lib/x: permission denied`.
+    /// Returns the path and the cause, such as `/var/lib/x: permission denied`.
     public static String text(IOException failure) {
         return switch (failure) {
             case AccessDeniedException denied -> denied.getFile() + ": permission denied";

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// What a program that runs for months appends to a file.
+/// Limits the size of the file to which a long-running process appends its output.
 public final class Output {
 
     private Output() {}
 
-    /// Empties a file that has grown past its limit, and keeps its last part beside it, as `.1`.
-    /// The program goes on writing into the same file, at its beginning.
+    /// Truncates a file that exceeds the limit, after copying its last part to a file with the
+    /// suffix `.1`. The process keeps appending to the same file, starting again at offset zero.
     public static void limit(Path file, long limitBytes) throws IOException {
         if (!Files.exists(file) || Files.size(file) <= limitBytes) {
             return;
@@ -38,7 +38,8 @@ public final class Output {
             }
             all.setLength(0);
         } catch (IOException full) {
-            // Room is what is needed most.
+            // The disk is probably full, so freeing space is more important than keeping the
+            // output.
             try (RandomAccessFile all = new RandomAccessFile(file.toFile(), "rw")) {
                 all.setLength(0);
             }

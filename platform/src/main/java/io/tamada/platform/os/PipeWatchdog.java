@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// A named pipe in the place of a watchdog, for those who try out a configuration on a machine
-/// without one: Patroni's driver `testing`. What a device would be told by ioctl is written as
-/// text; whoever reads the pipe judges it, and no machine is reset.
+/// Emulates a watchdog with a named pipe, like Patroni's `testing` driver, so that a configuration
+/// can be tested on a machine without a watchdog. Commands that a device would receive through
+/// `ioctl` are written as text for the reader of the pipe to evaluate. The machine is never reset.
 public final class PipeWatchdog implements WatchdogDevice {
 
     private static final String SIGN_OF_LIFE = "1";
@@ -29,11 +29,11 @@ public final class PipeWatchdog implements WatchdogDevice {
         if (!Files.exists(path)) {
             return path + " does not exist";
         }
-        // Opening a file would write over it.
+        // A regular file is rejected because it would be overwritten.
         return Files.isRegularFile(path) ? path + " is no named pipe" : null;
     }
 
-    /// Waits for a reader, as the opening of a pipe does.
+    /// Blocks until the pipe has a reader.
     @Override
     public @Nullable String open() {
         String unusable = whyUnusable();

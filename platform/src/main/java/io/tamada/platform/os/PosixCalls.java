@@ -9,7 +9,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
-/// Finds functions of the C library and reads `errno` after them.
+/// Looks up functions of the C library, and captures `errno` when they are called.
 final class PosixCalls {
 
     private static final Linker LINKER = Linker.nativeLinker();
@@ -19,7 +19,7 @@ final class PosixCalls {
 
     private PosixCalls() {}
 
-    /// A handle whose first argument is the segment that receives `errno`, see {@link #state}.
+    /// Returns a handle whose first argument is the segment that receives `errno`. See [#state].
     @SuppressWarnings("restricted")
     static MethodHandle withErrno(String name, FunctionDescriptor type) {
         return LINKER.downcallHandle(
@@ -28,7 +28,7 @@ final class PosixCalls {
                 Linker.Option.captureCallState("errno"));
     }
 
-    /// As {@link #withErrno}, for a variadic function whose fixed arguments number `fixed`.
+    /// Works like [#withErrno] for a variadic function that has `fixed` fixed arguments.
     @SuppressWarnings("restricted")
     static MethodHandle variadicWithErrno(String name, FunctionDescriptor type, int fixed) {
         return LINKER.downcallHandle(
@@ -46,7 +46,7 @@ final class PosixCalls {
         return (int) ERRNO.get(state, 0L);
     }
 
-    /// The handles above declare no exceptions of their own: what comes out is a programming
+    /// Wraps a failure of a handle. Native calls throw no exceptions, so a failure is a programming
     /// error.
     static IllegalStateException impossible(Throwable failure) {
         return new IllegalStateException("a call into the C library failed", failure);

@@ -8,9 +8,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/// CLOCK_BOOTTIME: monotonic, and goes on while the machine is suspended, which
-/// `System.nanoTime()` need not do. Instants may be compared with those of other processes of
-/// this boot.
+/// Reads `CLOCK_BOOTTIME`, a monotonic clock that keeps running while the machine is suspended,
+/// which `System.nanoTime()` does not guarantee. Its values are comparable between processes until
+/// the next reboot.
 public final class PosixClock implements TimeSource {
 
     private static final int CLOCK_BOOTTIME = 7;

@@ -6,8 +6,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/// `kill(2)`. Java's own `Process.destroy()` sends SIGTERM only, which PostgreSQL takes as a
-/// smart shutdown that waits for its clients.
+/// Sends signals with `kill(2)`. `Process.destroy()` can only send SIGTERM, which PostgreSQL treats
+/// as a smart shutdown that waits for its clients.
 public final class PosixKill {
 
     public static final int SIGHUP = 1;
@@ -28,7 +28,7 @@ public final class PosixKill {
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
-    /// What became of a signal.
+    /// The result of sending a signal.
     public enum Sent {
         DELIVERED,
         NO_SUCH_PROCESS,

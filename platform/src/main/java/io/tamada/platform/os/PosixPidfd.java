@@ -8,12 +8,12 @@ import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A process descriptor (`pidfd_open(2)`, Linux 5.3): readable in the instant when the process
-/// exits, also for a process that is not our child. `ProcessHandle.onExit` polls there, and was
-/// seen to be two seconds late.
+/// A process file descriptor (`pidfd_open(2)`, Linux 5.3). It becomes readable as soon as the
+/// process exits, even if the process is not a child of this one. `ProcessHandle.onExit` polls in
+/// that case, and has been observed to be two seconds late.
 public final class PosixPidfd implements AutoCloseable {
 
-    /// The same number on every architecture, as all system calls of that age.
+    /// Like all recent system calls, this one has the same number on every architecture.
     private static final long SYS_PIDFD_OPEN = 434;
 
     private static final short POLLIN = 1;
@@ -45,8 +45,7 @@ public final class PosixPidfd implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    /// The descriptor of a process, or null when there is no such process or the kernel does not
-    /// know this call.
+    /// Returns null if the process does not exist or the kernel does not support the call.
     public static @Nullable PosixPidfd open(long pid) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = PosixCalls.state(arena);
@@ -57,7 +56,7 @@ public final class PosixPidfd implements AutoCloseable {
         }
     }
 
-    /// Waits for the process to exit, and says whether it has.
+    /// Waits for the process to exit, and returns whether it has exited.
     public boolean awaitExit(Duration timeout) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment pollfd = arena.allocate(8, 4);

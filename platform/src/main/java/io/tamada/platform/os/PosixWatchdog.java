@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A watchdog device by open, ioctl, write and close. Numbers of `linux/watchdog.h`, as on x86-64
-/// and arm64.
+/// Controls a watchdog device with `open`, `ioctl`, `write` and `close`. The constants are those of
+/// `linux/watchdog.h` on x86-64 and arm64.
 public final class PosixWatchdog implements WatchdogDevice {
 
     private static final int O_WRONLY = 1;
@@ -120,8 +120,8 @@ public final class PosixWatchdog implements WatchdogDevice {
     @Override
     public boolean stop() {
         try (Arena arena = Arena.ofConfined()) {
-            // The letter says nothing of a driver that was loaded with nowayout: the countdown
-            // would go on, and nobody would be there to feed it.
+            // The magic close reports no error if the driver was loaded with `nowayout`. The
+            // countdown would then continue without keepalives, so this case is detected first.
             MemorySegment option = arena.allocate(JAVA_INT);
             option.set(JAVA_INT, 0, DISABLE_CARD);
             if (errnoOf(arena, SET_OPTIONS, option) == EBUSY) {

@@ -13,29 +13,30 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives up root's rights for good. PostgreSQL refuses to run as root, and nothing the agent does
-/// needs it: started as root, the whole process becomes the owner of the data directory. The
-/// process stays the one that was started; its working directory stays too.
+/// Drops root privileges permanently. PostgreSQL refuses to run as root, and the agent does not
+/// need to. If the agent is started as root, the whole process switches to the owner of the data
+/// directory. The process ID and the working directory do not change.
 public final class Privileges {
 
     private static final String USUAL_OWNER = "postgres";
     private static final int ROOT = 0;
 
-    /// Set once, when the process changes its user, which is a fact of the whole process.
+    /// This field is static because the user is a property of the whole process. It is set only
+    /// once.
     private static final AtomicReference<@Nullable UnixUser> CHANGED_TO = new AtomicReference<>();
 
-    /// What became of root's rights.
+    /// The result of dropping root privileges.
     public sealed interface Result {}
 
-    /// There were none to give up.
+    /// The process was not running as root.
     public record NotRoot() implements Result {}
 
     public record Dropped(UnixUser owner) implements Result {}
 
-    /// @param reason one text for the operator: what is wrong and how to cure it.
+    /// @param reason a message that tells the operator what is wrong and how to fix it.
     public record Refused(String reason) implements Result {}
 
-    /// Thrown inside, to leave at the first thing that is wrong.
+    /// Aborts the procedure at the first problem. It is never thrown to a caller of this class.
     private static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -46,8 +47,8 @@ public final class Privileges {
 
     private Privileges() {}
 
-    /// Becomes the owner of the data directory where the process is root's; creates the directory
-    /// where it is missing.
+    /// If the process runs as root, switches to the owner of the data directory, and creates the
+    /// directory if it is missing.
     public static Result dropFor(Path dataDirectory) {
         try {
             if (ProcessStatus.self().effectiveUid() != ROOT) {
@@ -104,8 +105,8 @@ public final class Privileges {
         return new Dropped(owner);
     }
 
-    /// The owner of the directory or of what is to hold it; where that is root, the user that
-    /// PostgreSQL's packages create.
+    /// Returns the owner of the data directory or of its nearest existing ancestor. If that owner
+    /// is root, returns the user that PostgreSQL's packages create.
     private static UnixUser owner(Path existing) throws IOException, RefusedException {
         int uid = uid(existing);
         if (uid != ROOT) {
@@ -137,9 +138,9 @@ public final class Privileges {
         return usual;
     }
 
-    /// Creates what is missing, or takes over an empty directory of root's (a fresh volume). When
-    /// this runs with root's rights, nobody but root can write to `existing`, or, as in `/tmp`,
-    /// nobody else can replace what root has created there.
+    /// Creates the missing directories, or takes over an empty directory that root owns, such as a
+    /// new volume. This is safe with root privileges: either only root can write to `existing`, or,
+    /// as in `/tmp`, no other user can replace what root has created there.
     private static void prepare(Path directory, Path existing, UnixUser owner) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
         for (Path path = directory;
@@ -168,7 +169,7 @@ public final class Privileges {
         Files.setAttribute(path, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Who this process has become, or null.
+    /// Returns the user to which this process has switched, or null if it has not switched.
     public static @Nullable UnixUser changedTo() {
         return CHANGED_TO.get();
     }
@@ -192,8 +193,8 @@ public final class Privileges {
         CHANGED_TO.set(user);
     }
 
-    /// A place below a directory that only root may enter is of no use to the owner: neither the
-    /// data, nor the jars, in which classes are looked for as long as the agent runs.
+    /// Checks that the new user can access the path. This is required for the data directory, and
+    /// for the JAR files, from which classes are loaded as long as the agent runs.
     private static void reachable(Path place, UnixUser owner, String what) throws RefusedException {
         Path closed = null;
         for (Path path = place; path != null; path = path.getParent()) {

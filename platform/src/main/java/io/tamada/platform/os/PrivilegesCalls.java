@@ -10,13 +10,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of glibc that change who this process is. glibc carries setgid, setuid and the group
-/// list over to every thread of the process (manual page nptl(7)), the virtual machine's
-/// included, which a bare system call would not.
+/// The glibc calls that change the user of this process. Unlike the raw system calls, glibc applies
+/// `setgid`, `setuid` and the group list to every thread of the process, including the threads of
+/// the JVM. See `nptl(7)`.
 @SuppressWarnings("restricted")
 final class PrivilegesCalls {
 
-    /// `struct passwd` of glibc on 64-bit machines: two pointers, two ids, three pointers.
+    /// The size of glibc's `struct passwd` on 64-bit machines, which has two pointers, two IDs and
+    /// three more pointers.
     private static final long PASSWD_BYTES = 48;
 
     private static final long PASSWD_NAME = 0;
@@ -24,7 +25,7 @@ final class PrivilegesCalls {
     private static final long PASSWD_GID = 20;
     private static final long PASSWD_HOME = 32;
 
-    /// Room for the strings of one entry; glibc recommends a kilobyte.
+    /// The buffer size for the strings of one entry. glibc recommends one kilobyte.
     private static final long STRINGS_BYTES = 16 * 1024;
 
     private static final int PR_SET_DUMPABLE = 4;
@@ -108,11 +109,12 @@ final class PrivilegesCalls {
         }
     }
 
-    /// Changes groups, group and user of the whole process, in the only order that works. After
-    /// it the kernel hides the process's files in /proc from its new owner, which is undone here:
-    /// the agent reads its own, and an operator may want a thread dump.
+    /// Changes the supplementary groups, the group and the user of the whole process. The user must
+    /// come last, because the other calls need root privileges. The kernel then hides the files of
+    /// the process in `/proc` from the new user. This method reverts that, because the agent reads
+    /// those files and an operator may need a thread dump.
     ///
-    /// @return null, or the call that failed and why.
+    /// @return null on success, or else the call that failed and the reason.
     static @Nullable String become(UnixUser user) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = PosixCalls.state(arena);
@@ -149,7 +151,7 @@ final class PrivilegesCalls {
         }
     }
 
-    /// Whether root's rights can be had again, which must fail.
+    /// Tries to regain root privileges and returns whether that succeeded, which it must not.
     static boolean regainsRoot() {
         MethodHandle setuid =
                 PosixCalls.withErrno("setuid", FunctionDescriptor.of(JAVA_INT, JAVA_INT));

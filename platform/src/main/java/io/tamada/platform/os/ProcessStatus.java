@@ -7,8 +7,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The users and groups of a thread of this process, from `/proc` (manual page proc_pid_status(5)):
-/// real, effective, saved and file system id, for user and group.
+/// The real, effective, saved and file system IDs of the user and the group of one thread of this
+/// process, as read from `/proc`. See `proc_pid_status(5)`.
 record ProcessStatus(List<Integer> uids, List<Integer> gids) {
 
     static ProcessStatus self() throws IOException {
@@ -19,8 +19,7 @@ record ProcessStatus(List<Integer> uids, List<Integer> gids) {
         return uids.get(1);
     }
 
-    /// Whether all threads have all of their ids changed. A thread that has just ended does not
-    /// count.
+    /// Returns whether all IDs of all threads have the given values.
     static boolean everyThreadIs(int uid, int gid) throws IOException {
         try (DirectoryStream<Path> tasks = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (Path task : tasks) {
@@ -31,7 +30,7 @@ record ProcessStatus(List<Integer> uids, List<Integer> gids) {
                         return false;
                     }
                 } catch (NoSuchFileException _) {
-                    // Gone is as good as changed.
+                    // The thread has exited, so it holds no privileges.
                 }
             }
         }
@@ -51,7 +50,8 @@ record ProcessStatus(List<Integer> uids, List<Integer> gids) {
         return new ProcessStatus(uids, gids);
     }
 
-    /// Ids above two thousand million are negative here, as in every int that glibc is given.
+    /// IDs of 2^31 and above become negative, as they do in the `int` values that are passed to
+    /// glibc.
     private static List<Integer> numbers(String line) {
         return java.util.Arrays.stream(line.substring(4).trim().split("\\s+"))
                 .map(Integer::parseUnsignedInt)

@@ -2,35 +2,35 @@ package io.tamada.platform.os;
 
 import org.jspecify.annotations.Nullable;
 
-/// A watchdog of the kernel (its documentation, "The Linux Watchdog driver API"). Opening it
-/// starts the countdown; when it runs out the machine is reset.
+/// A kernel watchdog, as described in "The Linux Watchdog driver API". Opening the device starts a
+/// countdown, and the machine is reset when the countdown expires.
 public interface WatchdogDevice {
 
-    /// Why it could not be opened now, as far as can be told without opening it; null when nothing
-    /// speaks against it.
+    /// Returns the reason why the device cannot be opened, as far as that is known without opening
+    /// it, or null if there is none.
     @Nullable String whyUnusable();
 
-    /// Opens it, which starts the countdown with the timeout it has.
+    /// Opens the device, which starts the countdown with its current timeout.
     ///
-    /// @return null, or why it was not opened.
+    /// @return null on success, or else the reason for the failure.
     @Nullable String open();
 
-    /// Whether it stops when it is closed after the letter V; otherwise closing it leads to a
-    /// reset.
+    /// Returns whether the device supports the magic close, which stops the countdown if `V` is
+    /// written before the device is closed. Without it, closing the device may lead to a reset.
     boolean isStoppable();
 
-    /// Sets the timeout and begins the countdown anew.
+    /// Sets the timeout and restarts the countdown.
     ///
-    /// @return the timeout in force, in whole seconds; -1 when it could not be set.
+    /// @return the effective timeout in whole seconds, or -1 if it could not be set.
     int setTimeoutSeconds(int seconds);
 
-    /// Begins the countdown anew.
+    /// Restarts the countdown.
     ///
-    /// @return whether that has worked.
+    /// @return whether the call succeeded.
     boolean keepAlive();
 
     /// Stops the countdown and closes the device.
     ///
-    /// @return whether that has worked; if not, it is open still and counting.
+    /// @return whether the call succeeded. If not, the device is still open and counting down.
     boolean stop();
 }

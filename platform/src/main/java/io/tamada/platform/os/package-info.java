@@ -1,4 +1,4 @@
-/// The few system calls that Java does not offer, by the foreign function interface.
+/// Provides the few system calls that Java lacks, through the foreign function interface.
 @NullMarked
 package io.tamada.platform.os;
 

@@ -12,26 +12,27 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The environment of our children: the agent's own without what would mislead them.
+/// Builds the environment of child processes from the agent's own environment, without the
+/// variables that could interfere with them.
 ///
-/// PostgreSQL's client variables could send a tool elsewhere or carry a password; our settings
-/// may hold passwords too; and a HOME of another user (root's, after dropping privileges) makes
-/// libpq stumble over certificates it may not read.
+/// PostgreSQL's client variables could redirect a tool to another server or contain a password. The
+/// agent's own settings may also contain passwords. If `HOME` belongs to another user, as it does
+/// after root privileges are dropped, libpq fails on certificates that it cannot read.
 public final class CleanEnvironment {
 
-    /// Variables of root's session, which would mislead a program of the user that this process
-    /// has become.
+    /// These variables describe root's session, and are wrong for the user to which this process
+    /// has switched.
     private static final List<String> OF_THE_SESSION =
             List.of("SUDO_USER", "SUDO_UID", "SUDO_GID", "SUDO_COMMAND", "MAIL", "XDG_RUNTIME_DIR");
 
-    /// Set by the launcher for the virtual machine; PostgreSQL should have glibc's own value.
+    /// The launcher sets this variable for the JVM. PostgreSQL should use the default of glibc.
     private static final String FOR_JAVA_ONLY = "MALLOC_ARENA_MAX";
 
-    /// The user's LC_ALL, where the launcher has put another one in its place for Java; empty for
-    /// none.
+    /// This variable holds the user's `LC_ALL` if the launcher has overridden it for Java. It is
+    /// empty if the user had not set `LC_ALL`.
     private static final String USERS_LOCALE = "TAMADA_LC_ALL";
 
-    /// What `tamada node` is told, of which scripts have no need.
+    /// These variables contain secrets of the agent, which scripts do not need.
     private static final Set<String> SECRETS =
             Set.of(
                     "POSTGRES_SUPERUSER_PASSWORD",
@@ -44,12 +45,13 @@ public final class CleanEnvironment {
 
     private CleanEnvironment() {}
 
-    /// For the server and initdb: with the user's locale, which decides how initdb sorts text.
+    /// Returns the environment for the server and `initdb`. It keeps the user's locale, which
+    /// determines the collation that `initdb` chooses.
     public static Map<String, String> forServer() {
         return of(System.getenv());
     }
 
-    /// For tools whose output is read: in English.
+    /// Returns the environment for tools whose output is parsed, and must therefore be in English.
     public static Map<String, String> forTool() {
         Map<String, String> environment = of(System.getenv());
         environment.keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANGUAGE"));
@@ -87,7 +89,8 @@ public final class CleanEnvironment {
     }
 
     private static boolean isMisleading(String name) {
-        // libpq's variables have no underscore; those of archiving tools (PGBACKREST_...) stay.
+        // The variables of libpq have no underscore. Those of archiving tools, such as
+        // `PGBACKREST_*`, are kept.
         return (name.startsWith("PG") && name.indexOf('_') < 0)
                 || name.equals("PG_GRANDPARENT_PID")
                 || name.startsWith("PATRONI_")
@@ -131,7 +134,7 @@ public final class CleanEnvironment {
         return (Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// The kernel gives /proc/self to the effective user.
+    /// Returns the effective user ID, which is the owner of the files in `/proc/self`.
     public static int effectiveUser() throws IOException {
         return (Integer) Files.getAttribute(Path.of("/proc/self/stat"), "unix:uid");
     }

@@ -3,8 +3,8 @@ package io.tamada.platform.process;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits a command line into words as a shell does with quotes and backslashes; nothing is
-/// expanded.
+/// Splits a command line into arguments, handling quotes and backslashes as a shell does. Nothing
+/// is expanded.
 public final class CommandLine {
 
     private CommandLine() {}

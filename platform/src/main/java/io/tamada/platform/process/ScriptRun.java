@@ -14,13 +14,13 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One run of a user's script, in a session of its own, where the agent was started; what it
-/// prints goes to the log.
+/// One run of a user's script. The script runs in its own session and in the agent's working
+/// directory, and its output is written to the log.
 public final class ScriptRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
 
-    /// More than that a script may print, but not into our log.
+    /// Output beyond these limits is read but not logged.
     static final int LOGGED_LINES = 200;
 
     static final int LOGGED_CHARACTERS = 1000;
@@ -49,7 +49,7 @@ public final class ScriptRun {
         return run;
     }
 
-    /// Reads in small pieces: a line without an end must not fill the memory.
+    /// Reads character by character, so that an unterminated line cannot exhaust the memory.
     private void log() {
         int lines = 0;
         try (BufferedReader reader =
@@ -81,15 +81,15 @@ public final class ScriptRun {
         return lines + 1;
     }
 
-    /// @return whether it has ended.
+    /// @return whether the script has exited.
     public boolean await(Duration timeout) throws InterruptedException {
         return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /// Waits for its end, and ends it with its children when it takes too long or is not wanted any
-    /// more.
+    /// Waits for the script to exit. If the script exceeds the time limit or is no longer wanted,
+    /// it is killed together with its children.
     ///
-    /// @return whether it has ended by itself.
+    /// @return whether the script exited by itself.
     public boolean endsWithin(Duration limit, BooleanSupplier unwanted)
             throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
@@ -106,7 +106,7 @@ public final class ScriptRun {
         return process.exitValue();
     }
 
-    /// Ends it and its children at once.
+    /// Kills the script and its children immediately.
     public void kill() {
         if (process.isAlive()) {
             PosixKill.signalGroup(process.pid(), PosixKill.SIGKILL);

@@ -12,16 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a program of the system to its end, for commands that an operator types.
+/// Runs a system command to completion, on behalf of a command that an operator has entered.
 public final class ShortCommand {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private ShortCommand() {}
 
-    /// @param input for its standard input, where no list of processes shows it.
-    /// @return what it has printed.
-    /// @throws IOException when it fails, with what it has said.
+    /// @param input the standard input of the command, which does not appear in process listings.
+    /// @return the output of the command.
+    /// @throws IOException if the command fails. The message includes the last lines of its output.
     public static String run(List<String> line, String input) throws IOException {
         Path output = Files.createTempFile("tamada-", ".out");
         try {
@@ -34,7 +34,7 @@ public final class ShortCommand {
             try (OutputStream in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             } catch (IOException endedEarly) {
-                // Its exit code and its own words follow.
+                // The process exited early. Its exit code and output are checked below.
             }
             if (!process.waitFor(PATIENCE) || process.exitValue() != 0) {
                 process.destroyForcibly();
@@ -49,7 +49,8 @@ public final class ShortCommand {
         }
     }
 
-    /// The line that runs a program as another user; null for the caller.
+    /// Returns a command line that runs the command as the given user, or as the current user if
+    /// `user` is null.
     public static List<String> as(@Nullable UnixUser user, String... line) {
         List<String> whole = new ArrayList<>();
         if (user != null) {

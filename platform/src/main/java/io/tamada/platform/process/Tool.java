@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a program, in a session of its own, its output in a file: several PostgreSQL tools
-/// have children of their own, and all must end when we say so.
+/// One run of a program whose output is written to a file. The program gets its own session,
+/// because several PostgreSQL tools start child processes that must be killed together with them.
 public final class Tool {
 
     private static final int TAIL_BYTES = 4096;
@@ -29,8 +29,9 @@ public final class Tool {
         this.output = output;
     }
 
-    /// @param exitCode of the program; 128 + signal when a signal ended it.
-    /// @param lastLines of its output, for people.
+    /// @param exitCode the exit code, or 128 plus the signal number if a signal terminated the
+    ///     program.
+    /// @param lastLines the last lines of the output, for use in messages.
     public record Result(int exitCode, String lastLines) {
         public boolean succeeded() {
             return exitCode == 0;
@@ -43,8 +44,8 @@ public final class Tool {
         return launch(command, environment, directory.toFile(), output);
     }
 
-    /// A user's program: like Patroni's it starts where the agent was started, so that a relative
-    /// path in the configuration means the same here.
+    /// Starts a user's program. As in Patroni, it runs in the agent's working directory, so that a
+    /// relative path in the configuration has the same meaning.
     public static Tool ofUser(List<String> command, Map<String, String> environment, Path output)
             throws IOException {
         return launch(command, environment, null, output);
@@ -69,9 +70,9 @@ public final class Tool {
         return new Tool(builder.start(), output);
     }
 
-    /// Waits for the end.
+    /// Waits for the program to exit.
     ///
-    /// @return whether it has ended.
+    /// @return whether it has exited.
     public boolean await(Duration timeout) throws InterruptedException {
         return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -80,16 +81,17 @@ public final class Tool {
         return new Result(process.exitValue(), lastLines(output));
     }
 
-    /// Ends the program and its children at once.
+    /// Kills the program and its children immediately.
     public void kill() {
         if (process.isAlive()) {
             PosixKill.signalGroup(process.pid(), PosixKill.SIGKILL);
-            // In the first instants it has no session of its own yet.
+            // Immediately after its start, the process does not have its own session yet.
             PosixKill.signal(process.pid(), PosixKill.SIGKILL);
         }
     }
 
-    /// Of the program, which leads the session that its children share.
+    /// Returns the process ID of the program, which is also the ID of the session that its children
+    /// share.
     public long pid() {
         return process.pid();
     }
@@ -98,12 +100,13 @@ public final class Tool {
         return Files.size(output);
     }
 
-    /// The whole output, for small ones.
+    /// Returns the complete output. Use this method only if the output is small.
     public String outputText() throws IOException {
         return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
     }
 
-    /// What it has printed last, where progress lines overwrite each other.
+    /// Returns the latest line of output, including a progress line that ends with a carriage
+    /// return.
     public String progress() throws IOException {
         String[] parts = tail(output, 0).strip().split("[\r\n]+", -1);
         return parts[parts.length - 1].strip();
@@ -113,7 +116,7 @@ public final class Tool {
         return lastLines(file, 0);
     }
 
-    /// @param from how many bytes of the file are another run's.
+    /// @param from the offset at which the output of this run begins.
     public static String lastLines(Path file, long from) throws IOException {
         String[] lines = tail(file, from).replace('\r', '\n').strip().split("\n+", -1);
         StringBuilder text = new StringBuilder();
@@ -126,7 +129,7 @@ public final class Tool {
         return text.isEmpty() ? "(it printed nothing)" : text.toString();
     }
 
-    /// @param from how many bytes of the file are another run's.
+    /// @param from the offset at which the output of this run begins.
     public static List<String> lines(Path file, long from) throws IOException {
         return List.of(tail(file, from).replace('\r', '\n').strip().split("\n+", -1));
     }

@@ -1,5 +1,5 @@
-/// Runs PostgreSQL's tools and the user's commands: each in a session of its own, with an
-/// environment that does not mislead it, and with its output kept.
+/// Runs PostgreSQL's tools and the user's commands, each in its own session, with a sanitized
+/// environment and with its output captured.
 @NullMarked
 package io.tamada.platform.process;
 

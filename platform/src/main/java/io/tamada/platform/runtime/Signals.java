@@ -2,28 +2,28 @@ package io.tamada.platform.runtime;
 
 import java.lang.reflect.Proxy;
 
-/// The signals an agent listens to. Handled by us and not by shutdown hooks, which run all at
-/// once and would close the REST API and the store while PostgreSQL is still stopping.
+/// Installs the agent's signal handlers. Shutdown hooks are not used, because they run concurrently
+/// and would close the REST API and the DCS connection while PostgreSQL is still stopping.
 ///
-/// `sun.misc.Signal` (module jdk.unsupported) is the only way that Java has. It is reached by
-/// name, because the compiler's warning about it cannot be silenced where warnings fail the
-/// build.
+/// `sun.misc.Signal` in the module `jdk.unsupported` is Java's only API for signals. It is called
+/// through reflection, because the compiler's warning about it cannot be suppressed and warnings
+/// fail the build.
 public final class Signals {
 
     private Signals() {}
 
-    /// SIGTERM and SIGINT.
+    /// Handles SIGTERM and SIGINT.
     public static void onStop(Runnable shutDown) {
         handle("TERM", shutDown);
         handle("INT", shutDown);
     }
 
-    /// SIGHUP, which ends a process that does not listen.
+    /// Handles SIGHUP, which terminates a process that has no handler for it.
     public static void onReload(Runnable reload) {
         handle("HUP", reload);
     }
 
-    /// SIGUSR1.
+    /// Handles SIGUSR1.
     public static void onRestart(Runnable endForSuccessor) {
         handle("USR1", endForSuccessor);
     }

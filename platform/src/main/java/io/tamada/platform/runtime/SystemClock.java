@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 
-/// CLOCK_BOOTTIME for decisions, the wall clock for people and what they have scheduled.
+/// Provides `CLOCK_BOOTTIME` for decisions, and the wall clock for timestamps and scheduled
+/// operations.
 public final class SystemClock implements TimeSource {
 
     private final PosixClock boottime = new PosixClock();

@@ -11,14 +11,14 @@ import org.newsclub.net.unix.AFUNIXSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the service manager what it waits for, by the protocol of sd_notify(3). A unit of
-/// `Type=notify` or `notify-reload`, as Patroni's packages have had since 4.1, is ended at its
-/// start timeout when it hears nothing.
+/// Notifies the service manager with the protocol of `sd_notify(3)`. Without a notification,
+/// systemd stops a unit of `Type=notify` or `notify-reload` at its start timeout. Patroni's
+/// packages have used such units since version 4.1.
 public final class Systemd {
 
     private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
 
-    /// Null when systemd does not wait for news.
+    /// This field is null if systemd does not expect notifications.
     private final @Nullable String socket;
 
     public Systemd(Map<String, String> environment) {
@@ -26,14 +26,14 @@ public final class Systemd {
         this.socket = named == null || named.isEmpty() ? null : named;
     }
 
-    /// Signals are heard from now on.
+    /// Reports that the agent is ready and handles signals.
     public void ready() {
         tell("READY=1");
     }
 
-    /// The settings are read again; to be followed by [#ready()].
+    /// Reports that the settings are being reloaded. A call of [#ready()] must follow.
     public void reloading() {
-        // Java reads the clock that systemd means, CLOCK_MONOTONIC.
+        // `System.nanoTime` reads `CLOCK_MONOTONIC`, which is the clock that systemd expects.
         long now = TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
         tell("RELOADING=1\nMONOTONIC_USEC=" + now);
     }
@@ -51,7 +51,7 @@ public final class Systemd {
         }
     }
 
-    /// A leading `@` stands for a name that is in no directory.
+    /// A leading `@` denotes a socket in the abstract namespace.
     private static AFUNIXSocketAddress address(String socket) throws IOException {
         return socket.startsWith("@")
                 ? AFUNIXSocketAddress.inAbstractNamespace(socket.substring(1))

@@ -6,30 +6,32 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 
-/// Ends the agent at once when one of its threads dies of something that nobody has caught: no
-/// memory, no further thread, a bug.
+/// Halts the agent immediately when any of its threads dies of an uncaught exception, such as an
+/// out-of-memory error, a failure to create a thread, or a bug.
 ///
-/// Intuition: fencing, renewing and watching rest on threads of their own. An agent that lacks one
-/// of them looks alive, renews a lease and guards nothing. One that is gone is what the guard, the
-/// lease and the supervisor are made for: PostgreSQL is adopted by the next agent, or ended at the
-/// deadline. So nothing is closed in order, and no hook of the JVM runs.
+/// Fencing, lease renewal and monitoring each depend on their own thread. An agent that has lost
+/// one of them can appear healthy and keep renewing its lease without protecting anything. The
+/// guard, the lease and the service manager are designed to handle a dead agent: PostgreSQL is
+/// either adopted by the next agent or killed at the deadline. The agent therefore skips the clean
+/// shutdown and the shutdown hooks of the JVM.
 public final class UncaughtFailure {
 
-    /// As `-XX:+ExitOnOutOfMemoryError` has it.
+    /// This is the exit code that `-XX:+ExitOnOutOfMemoryError` uses.
     public static final int EXIT_CODE = 3;
 
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
     private UncaughtFailure() {}
 
-    /// From now on no thread of this process dies alone.
+    /// Makes an uncaught exception in any thread halt the process.
     public static void install() {
         Thread.setDefaultUncaughtExceptionHandler((_, failure) -> now(failure));
     }
 
-    /// Says why, as far as that can still be done within a second, and ends the process.
+    /// Logs the failure if that is possible within two seconds, and halts the process.
     ///
-    /// @return never; to be thrown, so that the compiler knows.
+    /// @return never. The caller throws the result so that the compiler knows that the call does
+    ///     not return.
     public static Error now(Throwable failure) {
         try {
             String text =
@@ -41,7 +43,7 @@ public final class UncaughtFailure {
             } catch (OutOfMemoryError noThread) {
                 tell(text);
             }
-            // Nobody may read what is said.
+            // The wait is bounded, because the write blocks if nothing reads the output.
             words.join(LAST_WORDS);
         } catch (InterruptedException asked) {
             Thread.currentThread().interrupt();

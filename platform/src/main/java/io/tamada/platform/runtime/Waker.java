@@ -3,7 +3,7 @@ package io.tamada.platform.runtime;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Shortens the loop's sleep. Any number of wake-ups between two turns count as one.
+/// Wakes a loop from its sleep. Multiple wake-ups between two cycles are coalesced into one.
 public final class Waker {
 
     private boolean isCalled;
@@ -13,7 +13,8 @@ public final class Waker {
         wakeWithin(Duration.ZERO);
     }
 
-    /// For news that can wait: a turn that begins sooner for another reason serves it too.
+    /// Requests a wake-up within the given delay, for an event that is not urgent. A cycle that
+    /// starts earlier for another reason also satisfies the request.
     public synchronized void wakeWithin(Duration patience) {
         long due = System.nanoTime() + patience.toNanos();
         if (!isCalled || due - dueNanos < 0) {
@@ -23,9 +24,9 @@ public final class Waker {
         }
     }
 
-    /// Sleeps until somebody wakes us or the time is over.
+    /// Sleeps until a wake-up is due or the limit expires.
     ///
-    /// @return whether somebody has.
+    /// @return whether a wake-up was requested.
     public synchronized boolean sleep(Duration limit) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();

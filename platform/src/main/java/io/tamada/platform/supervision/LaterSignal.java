@@ -3,18 +3,19 @@ package io.tamada.platform.supervision;
 import java.io.IOException;
 import java.time.Duration;
 
-/// A signal that is sent when its time is over, or when this process dies before that. A shell
-/// keeps the time, so that it comes also while this process hangs.
+/// Sends a signal after a delay, or earlier if this process dies. A separate shell keeps the timer,
+/// so that the signal is sent even while this process hangs.
 public final class LaterSignal {
 
-    /// `cat` reads a pipe from this process. A terminal's signals are meant for this process alone.
+    /// `cat` reads a pipe from this process, and so exits when this process dies. The shell ignores
+    /// terminal signals, which are meant only for this process.
     private static final String SCRIPT =
             "trap '' INT HUP; timeout \"$1\" cat; for s in $2; do kill -s $s \"$3\"; done";
 
     private LaterSignal() {}
 
-    /// @param signal its name without SIG, or several with blanks between them.
-    /// @return what calls it off.
+    /// @param signal the name of the signal without `SIG`, or several names separated by spaces.
+    /// @return an action that cancels the signal.
     public static Runnable arm(long pid, String signal, Duration after) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(

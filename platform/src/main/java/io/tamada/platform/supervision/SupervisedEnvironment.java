@@ -3,9 +3,9 @@ package io.tamada.platform.supervision;
 import java.util.List;
 import java.util.Map;
 
-/// The environment of programs beside the agent: next to nothing. The agent's own has passwords in
-/// it, and etcd takes every variable that begins with `ETCD_` for a setting, and one that
-/// contradicts its command line for a reason to end.
+/// The minimal environment of supervised child processes. The agent's own environment contains
+/// passwords. In addition, etcd treats every `ETCD_` variable as a setting, and exits if one
+/// conflicts with its command line.
 public final class SupervisedEnvironment {
 
     private static final List<String> KEPT =
@@ -13,13 +13,13 @@ public final class SupervisedEnvironment {
 
     private SupervisedEnvironment() {}
 
-    /// Replaces what a process would inherit from the agent.
+    /// Reduces the environment that a process would inherit from the agent.
     public static void replace(Map<String, String> environment) {
         environment.keySet().retainAll(KEPT);
         environment.putIfAbsent("PATH", "/usr/local/bin:/usr/bin:/bin");
         environment.put("LC_ALL", "C");
         if (System.getProperty("os.arch", "").equals("aarch64")) {
-            // etcd 3.4 runs there, and wants to be told that this is meant.
+            // etcd 3.4 works on arm64, but refuses to start there without this variable.
             environment.put("ETCD_UNSUPPORTED_ARCH", "arm64");
         }
     }

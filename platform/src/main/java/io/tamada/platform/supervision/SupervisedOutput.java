@@ -8,7 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What a companion program prints: kept from growing, and read when the program has ended.
+/// The output file of a supervised process. Its size is limited, and its last lines are read when
+/// the process exits.
 final class SupervisedOutput {
 
     private static final long LIMIT_BYTES = 16L << 20;
@@ -16,24 +17,24 @@ final class SupervisedOutput {
 
     private final Path file;
 
-    /// How many bytes of the file are former runs'.
+    /// The offset at which the output of the current run begins.
     private long before;
 
     SupervisedOutput(Path file) {
         this.file = file;
     }
 
-    /// A run begins, or one is adopted.
+    /// Marks the start of a run, or the adoption of a running process.
     void begin() throws IOException {
         before = Files.exists(file) ? Files.size(file) : 0;
     }
 
-    /// The program appends, and goes on at the beginning when the file has become empty.
+    /// The file can be truncated safely, because the process writes in append mode.
     void limit() throws IOException {
         Output.limit(file, LIMIT_BYTES);
     }
 
-    /// The last lines of the present run.
+    /// Returns the last lines of the current run.
     List<String> lastLines() throws IOException {
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             long length = in.length();

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One running companion program: started by this agent, or by one before it and found by its
-/// command line.
+/// A running supervised process. It was either started by this agent, or started by a previous
+/// agent and found by its command line.
 public final class SupervisedProcess implements AutoCloseable {
 
     private static final Path PROC = Path.of("/proc");
@@ -25,7 +25,7 @@ public final class SupervisedProcess implements AutoCloseable {
     private final ProcessHandle handle;
     private final List<String> commandLine;
 
-    /// Null where the kernel has none; then the process table is asked.
+    /// This field is null if the kernel does not support pidfds. The process table is then polled.
     private final @Nullable PosixPidfd descriptor;
 
     private SupervisedProcess(ProcessHandle handle, List<String> commandLine) {
@@ -34,10 +34,11 @@ public final class SupervisedProcess implements AutoCloseable {
         this.descriptor = PosixPidfd.open(handle.pid());
     }
 
-    /// Starts one, in a session of its own, so that it outlives the agent and no terminal's signal
-    /// reaches it.
+    /// Starts a process in its own session, so that it survives the agent and receives no terminal
+    /// signals.
     ///
-    /// @param output a file to which it appends; the process runs in that file's directory.
+    /// @param output the file to which the process appends. The process runs in that file's
+    ///     directory.
     static SupervisedProcess start(List<String> commandLine, Path output) throws IOException {
         List<String> command = new ArrayList<>();
         command.add("setsid");
@@ -51,7 +52,7 @@ public final class SupervisedProcess implements AutoCloseable {
         return new SupervisedProcess(builder.start().toHandle(), commandLine);
     }
 
-    /// The process of this program; null when none runs.
+    /// Returns the running process of the program, or null if there is none.
     public static @Nullable SupervisedProcess find(SupervisedProgram program) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
             for (Path entry : entries) {
@@ -61,7 +62,8 @@ public final class SupervisedProcess implements AutoCloseable {
                     continue;
                 }
                 SupervisedProcess found = new SupervisedProcess(handle, commandLine(pid));
-                // Once more: the number may have passed to another in between.
+                // The check is repeated, because the process ID may have been reused in the
+                // meantime.
                 if (found.isAlive() && isOf(program, found.commandLine)) {
                     return found;
                 }
@@ -73,14 +75,15 @@ public final class SupervisedProcess implements AutoCloseable {
         }
     }
 
-    /// Other programs can be given the same argument: an editor, or one that looks into the data.
+    /// The executable is checked too, because another program, such as an editor or a tool that
+    /// inspects the data, may have the same argument.
     private static boolean isOf(SupervisedProgram program, List<String> commandLine) {
         String first = commandLine.isEmpty() ? "" : commandLine.getFirst();
         return (first.endsWith(program.executable()) || first.endsWith("setsid"))
                 && commandLine.contains(program.ownArgument());
     }
 
-    /// Empty for a process that is gone, or has exited.
+    /// Returns an empty command line if the process has exited.
     private static List<String> commandLine(long pid) {
         try {
             byte[] line = Files.readAllBytes(PROC.resolve(Long.toString(pid)).resolve("cmdline"));
@@ -94,7 +97,7 @@ public final class SupervisedProcess implements AutoCloseable {
         return handle.pid();
     }
 
-    /// The value of `--name=value`; null when it was not given.
+    /// Returns the value of `--name=value`, or null if the option is absent.
     public @Nullable String argument(String name) {
         String prefix = "--" + name + "=";
         for (String argument : commandLine) {
@@ -109,7 +112,7 @@ public final class SupervisedProcess implements AutoCloseable {
         return descriptor == null ? handle.isAlive() : !descriptor.awaitExit(Duration.ZERO);
     }
 
-    /// @return whether it has exited.
+    /// @return whether the process has exited.
     boolean awaitExit(Duration timeout) throws InterruptedException {
         if (descriptor != null) {
             return descriptor.awaitExit(timeout);
@@ -121,7 +124,7 @@ public final class SupervisedProcess implements AutoCloseable {
         return !handle.isAlive();
     }
 
-    /// Asks the program to read its configuration again, by SIGHUP.
+    /// Sends SIGHUP, which makes the program reload its configuration.
     public void reload() {
         signal(PosixKill.SIGHUP);
     }

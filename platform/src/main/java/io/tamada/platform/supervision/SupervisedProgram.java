@@ -4,43 +4,43 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is particular to one companion program. A [Companion] calls all of it from its own thread,
-/// except [#name], [#executable] and [#ownArgument], which never change.
+/// The behavior that is specific to one supervised program. A [Supervisor] calls all methods from
+/// its own thread, except [#name], [#executable] and [#ownArgument], whose results never change.
 public interface SupervisedProgram {
 
-    /// The program's name in log lines, such as `HAProxy`.
+    /// Returns the name of the program in log messages, such as `HAProxy`.
     String name();
 
-    /// The file name of the program, such as `haproxy`.
+    /// Returns the file name of the executable, such as `haproxy`.
     String executable();
 
-    /// The argument that no other process of this program on this machine has, such as the path of
-    /// its configuration. The next agent finds the process by it.
+    /// Returns an argument that no other process of this program on this machine has, such as the
+    /// path of its configuration file. The next agent uses it to find the process.
     String ownArgument();
 
-    /// Writes the configuration and gives the command line to start.
+    /// Writes the configuration and returns the command line to start.
     ///
-    /// @return null while there is nothing to start yet.
-    /// @throws IOException with a sentence for people, when it cannot be started now. It is tried
-    ///     again after a pause that grows.
+    /// @return null if there is nothing to start yet.
+    /// @throws IOException with a message for the operator, if the program cannot be started now.
+    ///     The start is retried with exponential backoff.
     @Nullable List<String> prepare() throws IOException, InterruptedException;
 
-    /// Called once a second, whether the program runs or not. A program that reads its
-    /// configuration again is told here, by [SupervisedProcess#reload].
+    /// Is called once a second, whether or not the program is running. A program that can reload
+    /// its configuration is signaled from here with [SupervisedProcess#reload].
     ///
-    /// @param running null when no process runs.
-    /// @return why the process has to be started anew; null when it can run on.
-    /// @throws IOException with a sentence for people, when something is wrong that a new start
-    ///     would not mend.
+    /// @param running null if no process is running.
+    /// @return the reason why the process must be restarted, or null if it can keep running.
+    /// @throws IOException with a message for the operator, for a problem that a restart would not
+    ///     fix.
     @Nullable String look(@Nullable SupervisedProcess running)
             throws IOException, InterruptedException;
 
-    /// Called before the process is sent SIGTERM.
+    /// Is called before SIGTERM is sent to the process.
     default void beforeStop(SupervisedProcess running) throws InterruptedException {}
 
-    /// Why a run has ended, in the program's own words.
+    /// Extracts the reason why the process exited from its output.
     ///
-    /// @param printed the last lines of that run, none of them blank; at least one.
+    /// @param printed the last non-blank lines of that run. There is at least one.
     default String reason(List<String> printed) {
         return printed.getLast().strip();
     }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one companion program running, by a thread of its own. The process outlives the agent; the
-/// next agent finds it and goes on with it.
+/// Keeps one child process running, using a dedicated thread. The process survives the agent, and
+/// the next agent finds and adopts it.
 public final class Supervisor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
@@ -20,16 +20,16 @@ public final class Supervisor implements AutoCloseable {
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    /// A process that has run for so long has not failed to start.
+    /// After a process has run for this long, its exit does not count as a failed start.
     private static final Duration LIVED = Duration.ofMinutes(1);
 
-    /// Long enough for etcd, which lets the calls under way end first.
+    /// The timeout is long enough for etcd, which first completes the requests in progress.
     private static final Duration STOPS_WITHIN = Duration.ofSeconds(15);
 
     private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
 
     private enum Wanted {
-        /// Nobody has said anything yet: a process that was found is left alone.
+        /// No state has been requested yet, so an adopted process is left alone.
         AS_FOUND,
         RUNNING,
         STOPPED
@@ -48,13 +48,14 @@ public final class Supervisor implements AutoCloseable {
     private boolean closed;
     private @Nullable String complaint;
 
-    /// How long the next start waits after one that has failed.
+    /// The delay before the next start if a start fails.
     private Duration pause = SHORTEST_PAUSE;
 
     private long notBeforeNanos = System.nanoTime();
     private long startedNanos;
 
-    /// @param output the file that gets what the program prints. The program runs in its directory.
+    /// @param output the file that receives the program's output. The program runs in that file's
+    ///     directory.
     public Supervisor(SupervisedProgram program, Path output) {
         this(program, output, ROUND);
     }
@@ -68,9 +69,9 @@ public final class Supervisor implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("tamada-" + name).daemon().unstarted(this::run);
     }
 
-    /// Adopts the process that an agent before this one has left, and begins to look after it.
+    /// Adopts a process that a previous agent left running, and starts the supervision.
     ///
-    /// @throws IOException when the processes of this machine cannot be seen.
+    /// @throws IOException if the processes of this machine cannot be listed.
     public void start() throws IOException {
         SupervisedProcess found = SupervisedProcess.find(program);
         if (found != null) {
@@ -89,7 +90,7 @@ public final class Supervisor implements AutoCloseable {
         want(Wanted.RUNNING);
     }
 
-    /// Ends the process, and starts none until [#keepRunning].
+    /// Stops the process, and does not start it again until [#keepRunning] is called.
     public void stop() {
         want(Wanted.STOPPED);
     }
@@ -101,9 +102,9 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /// As [#stop], and waits for the end.
+    /// Works like [#stop], and waits for the process to exit.
     ///
-    /// @return whether no process is left.
+    /// @return whether the process has exited.
     public synchronized boolean stopWithin(Duration timeout) throws InterruptedException {
         stop();
         long end = System.nanoTime() + timeout.toNanos();
@@ -113,12 +114,12 @@ public final class Supervisor implements AutoCloseable {
         return hasStopped();
     }
 
-    /// Whether no process is left, and none begins by itself.
+    /// Returns whether the process has exited and will not be restarted automatically.
     public synchronized boolean hasStopped() {
         return wanted == Wanted.STOPPED && process == null && !starting;
     }
 
-    /// The next start does not wait until the pause after a failed one is over.
+    /// Resets the backoff, so that the next start is not delayed by an earlier failure.
     public synchronized void hurry() {
         pause = SHORTEST_PAUSE;
         notBeforeNanos = System.nanoTime();
@@ -129,22 +130,22 @@ public final class Supervisor implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /// Null when none runs.
+    /// Returns null if no process is running.
     public synchronized @Nullable SupervisedProcess process() {
         return isRunning() ? process : null;
     }
 
-    /// Whether [#keepRunning] was said last.
+    /// Returns whether the latest request was [#keepRunning].
     public synchronized boolean isWanted() {
         return wanted == Wanted.RUNNING;
     }
 
-    /// What is wrong; null when nothing is known to be.
+    /// Returns the last error, or null if no problem is known.
     public synchronized @Nullable String complaint() {
         return complaint;
     }
 
-    /// Notes what is wrong, and logs it unless that was the last thing said.
+    /// Records an error, and logs it unless it repeats the last one.
     public synchronized void complain(String what) {
         if (!what.equals(complaint)) {
             LOG.warn("{}: {}", name, what);
@@ -176,7 +177,7 @@ public final class Supervisor implements AutoCloseable {
                     round();
                 }
             } catch (InterruptedException closing) {
-                // `closed` says so, or nobody meant this thread.
+                // The next iteration checks `closed`. Any other interrupt is ignored.
             } catch (IOException failure) {
                 complain(FileFailure.text(failure));
             } catch (RuntimeException bug) {
@@ -249,7 +250,7 @@ public final class Supervisor implements AutoCloseable {
         ended.close();
     }
 
-    /// The next start is due after the present pause, the one after it later.
+    /// Schedules the next start after the current delay, and doubles the delay up to its maximum.
     private synchronized void waitLonger() {
         notBeforeNanos = System.nanoTime() + pause.toNanos();
         Duration doubled = pause.multipliedBy(2);
@@ -288,7 +289,7 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /// @return whether the process is gone.
+    /// @return whether the process has exited.
     private boolean end(SupervisedProcess running) throws InterruptedException {
         program.beforeStop(running);
         running.signal(PosixKill.SIGTERM);
@@ -310,7 +311,7 @@ public final class Supervisor implements AutoCloseable {
         return true;
     }
 
-    /// Ends the supervision; the process runs on.
+    /// Stops the supervision and leaves the process running.
     @Override
     public void close() {
         synchronized (this) {

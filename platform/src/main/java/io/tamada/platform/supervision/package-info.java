@@ -1,6 +1,6 @@
-/// Companion programs: what runs beside the agent for months, outlives it, and is found again by
-/// the next one. `Companion` starts, adopts, watches and ends such a process; `CompanionProgram`
-/// is what a program such as etcd or HAProxy adds to that.
+/// Supervises long-running child processes, which survive the agent and are adopted by the next
+/// agent. `Supervisor` starts, adopts, monitors and stops such a process. `SupervisedProgram`
+/// supplies the behavior that is specific to a program such as etcd or HAProxy.
 @NullMarked
 package io.tamada.platform.supervision;
 

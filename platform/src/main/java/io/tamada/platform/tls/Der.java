@@ -5,7 +5,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/// The little of ASN.1 DER that it takes to put an older private key into PKCS #8 (ITU-T X.690).
+/// Implements the subset of ASN.1 DER (ITU-T X.690) that is needed to convert an older private key
+/// to PKCS #8.
 final class Der {
 
     private static final byte SEQUENCE = 0x30;
@@ -22,14 +23,14 @@ final class Der {
 
     private Der() {}
 
-    /// PKCS #8 of a PKCS #1 key ("RSA PRIVATE KEY", RFC 8017 appendix A.1.2).
+    /// Converts a PKCS #1 key ("RSA PRIVATE KEY", RFC 8017 appendix A.1.2) to PKCS #8.
     static byte[] pkcs8OfRsa(byte[] pkcs1) {
         return element(SEQUENCE, VERSION_0, RSA, element(OCTET_STRING, pkcs1));
     }
 
-    /// PKCS #8 of a SEC 1 key ("EC PRIVATE KEY", RFC 5915), which names its curve inside.
+    /// Converts a SEC 1 key ("EC PRIVATE KEY", RFC 5915), which names its own curve, to PKCS #8.
     ///
-    /// @throws IllegalArgumentException when the key is damaged or names no curve.
+    /// @throws IllegalArgumentException if the key is damaged or names no curve.
     static byte[] pkcs8OfEc(byte[] sec1) {
         return element(
                 SEQUENCE,

@@ -31,9 +31,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Reads certificates and keys from PEM files, in the forms that OpenSSL writes: PKCS #8, plain
-/// or encrypted, and the older PKCS #1 (RSA) and SEC 1 (EC) forms, because files that served a
-/// Patroni must serve here.
+/// Reads certificates and keys from PEM files. Files that worked with Patroni must keep working, so
+/// the formats that OpenSSL writes are supported: plain or encrypted PKCS #8, and the older PKCS #1
+/// (RSA) and SEC 1 (EC).
 public final class PemFiles {
 
     private static final Pattern BLOCK =
@@ -45,7 +45,7 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /// A key and its chain, ready for a TLS engine.
+    /// Loads a private key and its certificate chain for a TLS engine.
     public static KeyManager[] identity(
             Path certificateFile, @Nullable Path keyFile, @Nullable String password)
             throws TlsFileException {
@@ -65,7 +65,7 @@ public final class PemFiles {
         }
     }
 
-    /// Trust in the authorities of a file and in nobody else.
+    /// Returns trust managers that trust only the CA certificates in the file.
     public static TrustManager[] trust(Path authorityFile) throws TlsFileException {
         try {
             KeyStore store = emptyStore();
@@ -88,7 +88,7 @@ public final class PemFiles {
         return store;
     }
 
-    /// All certificates of a file, at least one.
+    /// Returns all certificates in the file, and throws if there is none.
     public static List<X509Certificate> certificates(Path file) throws TlsFileException {
         List<X509Certificate> certificates = new ArrayList<>();
         Matcher block = BLOCK.matcher(text(file));
@@ -135,7 +135,8 @@ public final class PemFiles {
         throw new TlsFileException(file + ": no private key in PEM form is in this file");
     }
 
-    /// What `openssl pkcs8 -outform DER` writes, for PostgreSQL's JDBC driver.
+    /// Reads the output of `openssl pkcs8 -outform DER`, the format that PostgreSQL's JDBC driver
+    /// uses.
     private static PrivateKey binary(Path file, byte[] der, @Nullable String password)
             throws TlsFileException {
         try {
@@ -169,7 +170,7 @@ public final class PemFiles {
                 return KeyFactory.getInstance(algorithm)
                         .generatePrivate(new PKCS8EncodedKeySpec(der));
             } catch (InvalidKeySpecException _) {
-                // Not of this algorithm.
+                // The key has a different algorithm, so the next one is tried.
             } catch (GeneralSecurityException missing) {
                 throw new TlsFileException(file + ": " + missing.getMessage());
             }
@@ -184,7 +185,7 @@ public final class PemFiles {
         }
         try {
             EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(der);
-            // The parameters of PBES2 print as the name of the whole scheme.
+            // For PBES2, the string form of the parameters is the name of the complete scheme.
             String scheme =
                     info.getAlgName().startsWith("PBES2")
                                     || info.getAlgName().startsWith("1.2.840.113549.1.5.13")

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Something made from files that may be renewed on disk while it is in use. It is made anew a
-/// moment after they have changed; while they cannot be used, that of before stays in use.
+/// A value that is loaded from files that may be replaced while it is in use. The value is reloaded
+/// shortly after the files change. While the files are unusable, the previous value stays in use.
 public final class Renewed<T> {
 
     private static final Duration LOOKED_AT_EVERY = Duration.ofSeconds(1);
@@ -29,8 +29,8 @@ public final class Renewed<T> {
     private T made;
     private long lookedAtNanos = System.nanoTime();
 
-    /// @param news is told that it was made anew (null), or why it could not be.
-    /// @throws TlsFileException when a file cannot be used at the beginning.
+    /// @param news receives null after a successful reload, or the exception after a failed one.
+    /// @throws TlsFileException if the initial load fails.
     public Renewed(
             List<@Nullable Path> files, Maker<T> maker, Consumer<@Nullable TlsFileException> news)
             throws TlsFileException {
@@ -41,7 +41,7 @@ public final class Renewed<T> {
         made = maker.make();
     }
 
-    /// The same one as before unless it was made anew.
+    /// Returns the same instance as before, unless the value has been reloaded.
     public synchronized T current() {
         long now = System.nanoTime();
         if (now - lookedAtNanos >= LOOKED_AT_EVERY.toNanos()) {
@@ -60,7 +60,7 @@ public final class Renewed<T> {
         return made;
     }
 
-    /// Other texts than before when one of the files is another.
+    /// Returns values that change whenever one of the files changes.
     public static List<String> stamps(List<@Nullable Path> files) {
         List<String> stamps = new ArrayList<>();
         for (Path file : files) {

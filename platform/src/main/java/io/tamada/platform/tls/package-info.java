@@ -1,4 +1,4 @@
-/// Certificates and private keys in files, for every connection that uses TLS.
+/// Reads certificates and private keys from files, for all connections that use TLS.
 @NullMarked
 package io.tamada.platform.tls;
 
