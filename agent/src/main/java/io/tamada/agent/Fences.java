@@ -21,18 +21,19 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What stops a primary whose lease has run out, each fence for the case that the one before it
-/// has failed: the deadman in this process, the guard outside it, the kernel's watchdog.
+/// The fencing layers, which stop a primary whose lease has expired. Each layer covers a failure of
+/// the previous one: the fencing thread in this process, the guard process, and the kernel
+/// watchdog.
 final class Fences implements AutoCloseable {
 
-    /// How long an adopted primary may run before its lease is proven.
+    /// How long an adopted primary may run before its lease is confirmed.
     private static final Duration GRACE_AT_START = Duration.ofSeconds(10);
 
     private final Deadman deadman;
     private final @Nullable Guard guard;
     private final Fencing ladder;
 
-    /// @param onStrike hears when the guard has stopped the server.
+    /// @param onStrike called when the guard has stopped the server.
     Fences(
             AgentSettings settings,
             LinuxPostgresControl postgres,
@@ -50,7 +51,7 @@ final class Fences implements AutoCloseable {
         shared.deadman = deadman;
     }
 
-    /// The fences outside this process, as the loop tells them of its lease.
+    /// Returns the fencing layers outside this process, which the HA loop arms with its lease.
     Fencing ladder() {
         return ladder;
     }
@@ -63,7 +64,7 @@ final class Fences implements AutoCloseable {
         return PostgresSettings.beside(settings.postgresql().dataDirectory()).resolve("guard");
     }
 
-    /// The guard process, already under way; null where none is wanted.
+    /// Starts and returns the guard, or returns null if the guard is turned off.
     private static @Nullable Guard guard(
             AgentSettings settings,
             LinuxPostgresControl postgres,
@@ -88,7 +89,7 @@ final class Fences implements AutoCloseable {
         return guard;
     }
 
-    /// The kernel's watchdog; null where none is wanted.
+    /// Returns the kernel watchdog, or null if it is turned off.
     private static @Nullable LinuxWatchdog watchdog(WatchdogSettings wanted, Shared shared) {
         return wanted.mode() == Mode.OFF
                 ? null
@@ -102,7 +103,7 @@ final class Fences implements AutoCloseable {
                         shared.clock);
     }
 
-    /// The local server as the deadman stops it.
+    /// Adapts the local server for the fencing thread.
     private record Server(LinuxPostgresControl postgres, @Nullable Guard guard)
             implements FencedServer {
 

@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What the decision loop sees and acts through, put together.
+/// Assembles the HA loop from the ports through which it observes and acts.
 record LoopParts(
         AgentSettings settings,
         Shared shared,
@@ -36,7 +36,7 @@ record LoopParts(
         HttpPeerProbe peers,
         Poolers poolers) {
 
-    /// @param identity id of this installation, kept beside the data directory.
+    /// @param identity the ID of this installation, which is stored next to the data directory.
     HaLoop loop(ClusterStore store, Fencing fences, String identity) {
         return new HaLoop(
                 new HaLoop.Ports(
@@ -78,7 +78,8 @@ record LoopParts(
                 LoopParts::clusterConfig);
     }
 
-    /// What makes this member the leader when the others, or the store, are not to be waited for.
+    /// Returns the command that makes this member the leader without waiting for the other members
+    /// or the DCS to catch up.
     private String overrule() {
         return "etcdctl put %sfailover '{\"member\": \"%s\"}'"
                 .formatted(
@@ -95,7 +96,8 @@ record LoopParts(
         }
     }
 
-    /// What is wrong in it was said when it was read for the first time.
+    /// Decodes without warnings, because any errors were logged when the configuration was first
+    /// read.
     private static @Nullable ClusterConfig clusterConfig(String json) {
         return ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {});
     }

@@ -22,8 +22,8 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What the threads of one agent share: the loop, the REST API, the deadman and the monitor of the
-/// server. Any of them may use any of it at any time.
+/// The state that the agent's threads share: the HA loop, the REST API, the fencing thread and the
+/// server monitor. Any thread may use any part of it at any time.
 final class Shared {
 
     final SystemClock clock = new SystemClock();
@@ -37,12 +37,12 @@ final class Shared {
     final RestartSchedule restarts = new RestartSchedule(waker::wake);
     final SnapshotBoard snapshots;
     final SettingsInForce settings;
-    /// Null until the fences stand.
+    /// Null until the fencing layers have been created.
     volatile @Nullable Deadman deadman;
 
     private volatile RestSettings rest;
 
-    /// @param onSnapshot hears of every turn of the loop.
+    /// @param onSnapshot receives the result of every HA loop cycle.
     Shared(AgentSettings settings, Consumer<Snapshot> onSnapshot) {
         this.snapshots = new SnapshotBoard(onSnapshot);
         this.settings = new SettingsInForce(settings);
@@ -79,13 +79,13 @@ final class Shared {
         return snapshot != null && snapshot.config().pause();
     }
 
-    /// Whether somebody has asked for a restart of the server that is not over yet.
+    /// Whether a requested restart of the server is pending or in progress.
     boolean isRestarting() {
         OrderBoard.Ticket ticket = orders.latest();
         return ticket != null && ticket.isOpen() && ticket.order() instanceof Order.Restart;
     }
 
-    /// 0 when the store has not been seen yet.
+    /// Returns 0 if the DCS has not been read yet.
     long storeLastSeenEpochSeconds() {
         Snapshot snapshot = snapshots.latest();
         Monotonic seenAt = snapshot == null ? null : snapshot.viewAt();

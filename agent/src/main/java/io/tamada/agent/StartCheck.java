@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What an agent asks before anything of it has begun.
+/// The checks that an agent runs before it starts any component.
 final class StartCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
 
-    /// Where nobody is the answer comes at once; a busy agent may take its time.
+    /// An unused address fails immediately, but a busy agent may be slow to respond.
     private static final Duration ADDRESS_PATIENCE = Duration.ofSeconds(5);
 
     private StartCheck() {}
 
-    /// The directory of PostgreSQL's programs; null, and an error in the log, when there is none.
+    /// Returns PostgreSQL's binary directory. If there is none, logs an error and returns null.
     static @Nullable Path programs(AgentSettings settings) {
         Path configured = settings.postgresql().binaryDirectory();
         Path programs = Programs.directory(configured, System.getenv("PATH"));
@@ -36,8 +36,8 @@ final class StartCheck {
         return programs;
     }
 
-    /// Why this agent's own address cannot be used: an agent of the same name answers there. Asked
-    /// before the agent's own API does.
+    /// Returns an error message if an agent with the same name responds at this agent's address,
+    /// and null otherwise. It must be called before this agent's own API starts.
     static @Nullable String whyAddressTaken(AgentSettings settings) {
         String url = SettingsMapping.profile(settings, "").apiUrl();
         AddressProbe.Agent other =

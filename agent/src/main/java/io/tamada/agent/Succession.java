@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Both ends of a restart of the agent under a running server: how one ends on SIGUSR1, and when
-/// the next begins to answer.
+/// Implements both sides of a hot restart, in which the agent restarts while the server keeps
+/// running: how the old agent exits on SIGUSR1, and when the new agent starts its REST API.
 final class Succession {
 
-    /// `EX_TEMPFAIL`. Supervisors that restart only what has failed start the successor, too.
+    /// `EX_TEMPFAIL`. It is not zero, so supervisors that restart only on failure also start the
+    /// new agent.
     static final int EXIT_CODE = 75;
 
     private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
@@ -39,16 +40,16 @@ final class Succession {
         this.mark = StandInMark.of(dataDirectory);
     }
 
-    /// SIGUSR1.
+    /// Requests a hot restart. Called on SIGUSR1.
     void ask() {
         asked.set(true);
         shared.waker.wake();
     }
 
-    /// Called after every turn. A whole one follows the signal: it renews the lease and arms the
-    /// guard.
+    /// Called after every HA loop cycle. One complete cycle runs after the signal, so that the
+    /// lease is renewed and the guard is armed before the agent exits.
     ///
-    /// @return null to go on.
+    /// @return null if the agent keeps running.
     Action.@Nullable Exit afterTurn() {
         Snapshot last = shared.snapshots.latest();
         if (!isLastTurn || last == null) {
@@ -74,7 +75,8 @@ final class Succession {
         return mark.isTaken();
     }
 
-    /// Starts the API once it knows its answers: a proxy cuts clients off at the first few 503.
+    /// Starts the API once it can answer health checks correctly, because a proxy disconnects
+    /// clients after only a few 503 responses.
     void relieveStandIn(RestServer rest) {
         Thread.ofPlatform().name("succession").daemon().start(() -> relieve(rest));
     }

@@ -58,16 +58,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts the agent together and runs it until it is told to stop. The methods stand in the order in
-/// which things begin:
+/// Assembles the agent and runs it until it is asked to stop. The methods appear in the order in
+/// which the components start:
 ///
-/// 1. the REST API, so that monitoring gets an answer at once;
-/// 2. the server, and what is kept beside its data;
-/// 3. a whole node's place in its cluster;
+/// 1. the REST API, so that monitoring gets a response immediately;
+/// 2. the server, and the records next to its data directory;
+/// 3. for a node with managed etcd, its membership in the etcd cluster;
 /// 4. the connection to etcd;
-/// 5. the fences and the loop.
+/// 5. the fencing layers and the HA loop.
 ///
-/// They end in the other order: the loop stops PostgreSQL and gives the leader key away first.
+/// They stop in reverse order: the HA loop first stops PostgreSQL and releases the leader lock.
 public final class Wiring {
 
     private static final Logger LOG = LoggerFactory.getLogger(Wiring.class);
@@ -75,7 +75,8 @@ public final class Wiring {
     private static final int REFUSED = 1;
     private static final int BAD_CONFIGURATION = 2;
 
-    /// The record is written twice in a change of leader, and nothing in that waits for it.
+    /// How long the wake-up after a write of the cluster record may be delayed. The record is
+    /// written twice during a leader change, which does not wait for it.
     private static final Duration RECORD_NEWS = Duration.ofMillis(200);
 
     private final AgentSettings settings;
@@ -96,9 +97,9 @@ public final class Wiring {
     private @Nullable EtcdWatch watch;
     private volatile @Nullable HaLoop loop;
 
-    /// @param configFile where SIGHUP reads the settings again; null when they came from the
-    ///     environment alone.
-    /// @param node null for an agent that is not a whole node.
+    /// @param configFile the file that SIGHUP reloads; null if the settings come only from the
+    ///     environment.
+    /// @param node null unless the agent runs a node with managed etcd.
     /// @return the exit code of the process.
     public static int run(
             AgentSettings settings, @Nullable Path configFile, @Nullable NodeServices node) {
@@ -170,7 +171,7 @@ public final class Wiring {
         Signals.onReload(this::reload);
         Signals.onRestart(succession::ask);
         manager.ready();
-        // A whole node does not know yet where it will be, and its name is its own.
+        // A node with managed etcd does not know its address yet, and its name is unique.
         String taken = node == null ? StartCheck.whyAddressTaken(settings) : null;
         if (taken != null) {
             Critical.say(Wiring.class, taken);
@@ -181,7 +182,7 @@ public final class Wiring {
             LOG.error("{}", elsewhere);
             return BAD_CONFIGURATION;
         }
-        // Until here there is nothing to end in order.
+        // Before this point, nothing has started that needs a clean shutdown.
         Signals.onStop(this::stop);
         if (succession.hasStandIn()) {
             succession.relieveStandIn(rest);
@@ -216,8 +217,7 @@ public final class Wiring {
         }
     }
 
-    /// @return why the server, or the directory beside its data, cannot be used; null when both
-    /// can.
+    /// @return why the server or the state directory cannot be used; null if both can.
     private @Nullable String openServer() {
         Path data = settings.postgresql().dataDirectory();
         Path beside = PostgresSettings.beside(data);
@@ -249,7 +249,7 @@ public final class Wiring {
         try {
             return runWithStore(settled);
         } catch (UnusableCertificateException e) {
-            // Code 1, so that systemd tries again: the file may be on its way.
+            // Exit code 1 makes systemd retry, because the file may not be deployed yet.
             LOG.error("etcd3: {}", e.getMessage());
             return REFUSED;
         } catch (IllegalArgumentException e) {
@@ -261,7 +261,7 @@ public final class Wiring {
         }
     }
 
-    /// @param settled the settings, now that it is known where everything is.
+    /// @param settled the settings after all addresses have been determined.
     private int runWithStore(AgentSettings settled) throws IOException, InterruptedException {
         EtcdSettings store = SettingsMapping.etcd(settled.etcd3());
         try (EtcdConnection etcd = follow(EtcdConnection.open(store));
@@ -274,7 +274,7 @@ public final class Wiring {
         }
     }
 
-    /// Lets a connection hear of a new user or password, and of where a whole node's etcd is.
+    /// Makes a connection follow changes of the credentials and of the managed etcd's endpoints.
     private EtcdConnection follow(EtcdConnection etcd) {
         etcd.identify(() -> SettingsMapping.etcd(shared.settings.get().etcd3()));
         if (node != null) {
@@ -324,7 +324,7 @@ public final class Wiring {
             }
             return exit.code();
         } catch (RuntimeException | Error failure) {
-            // Before the fences are taken down, which would be in order at an orderly end only.
+            // Halt before the fencing layers are closed, which is safe only after a clean shutdown.
             throw UncaughtFailure.now(failure);
         } finally {
             rest.stop();
@@ -352,7 +352,7 @@ public final class Wiring {
         };
     }
 
-    /// Lets changes of other members wake the loop.
+    /// Watches the cluster's keys, so that changes by other members wake the HA loop.
     private void watch(EtcdConnection etcd) {
         ClusterKeys keys = new ClusterKeys(settings.namespace(), settings.scope());
         watch =
@@ -369,7 +369,7 @@ public final class Wiring {
                         },
                         () -> {
                             shared.waker.wake();
-                            // A watch that begins anew may have missed some.
+                            // A restarted watch may have missed changes.
                             features.keyChanged(null);
                         });
     }
@@ -391,15 +391,15 @@ public final class Wiring {
         return stopping ? null : succession.afterTurn();
     }
 
-    // --- what comes at any time ---
+    // --- Callbacks that can run at any time ---
 
-    /// After every turn of the loop.
+    /// Called after every HA loop cycle.
     private void observed(Snapshot snapshot) {
         shared.wakeDeadman();
         tellServer(snapshot);
         features.publish(snapshot);
         release.observed(snapshot, postgres.processes().postmaster());
-        // The loop reads once a turn in any case.
+        // The HA loop reads the DCS once per cycle in any case.
         if (watch != null) {
             watch.askAfter(snapshot.timing().loopWait().minusSeconds(1));
         }
@@ -423,7 +423,7 @@ public final class Wiring {
         }
     }
 
-    /// SIGTERM: what has not begun yet does not begin, and the loop ends in order.
+    /// Handles SIGTERM. No further component starts, and the HA loop shuts down cleanly.
     private void stop() {
         LOG.info("asked to stop");
         stopping = true;
@@ -434,14 +434,15 @@ public final class Wiring {
         shared.waker.wake();
     }
 
-    /// SIGHUP.
+    /// Handles SIGHUP.
     private void reload() {
         manager.reloading();
         readAgain();
         manager.ready();
     }
 
-    /// The server's turn comes whatever the agent's settings say: its files include others.
+    /// The server is reloaded even if the agent's settings are unchanged or invalid, because its
+    /// configuration includes other files.
     private void readAgain() {
         reload.run();
         postgres.reload();

@@ -119,7 +119,7 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
 
     private record HookAnswer(@Nullable String refusal) {}
 
-    /// One hook's part of an attempt. Only its first answer counts.
+    /// One hook's part of an attempt. Only its first answer is used.
     private final class HookCall {
 
         private final FeatureSupervisor supervisor;

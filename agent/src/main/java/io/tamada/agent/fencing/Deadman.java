@@ -9,19 +9,20 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The second rung of the fencing ladder: when the loop has not stopped a primary in time, for
-/// whatever reason, this thread does. It reads {@link WriteDeadline} and nothing else; what it
-/// concludes is {@link DeadmanWatch}'s.
+/// The fencing thread, which is the second fencing layer. It stops a primary that the HA loop has
+/// not stopped in time, whatever the reason. It depends only on [WriteDeadline], and [DeadmanWatch]
+/// makes its decisions.
 ///
-/// It cannot help when the whole JVM is stopped; that is for the guard outside of it.
+/// It cannot act while the whole JVM is frozen. The guard process covers that case.
 public final class Deadman {
 
     private static final Logger LOG = LoggerFactory.getLogger(Deadman.class);
 
-    /// How often the deadline is looked at; far below the least stop budget.
+    /// The interval between checks of the deadline. It is far below the smallest stop budget.
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
-    /// Between two looks while nothing can fall due. Changes of deadline and server wake it.
+    /// The interval between checks while no deadline is near. A change of the deadline or of the
+    /// server wakes the thread earlier.
     private static final Duration REST = Duration.ofSeconds(10);
 
     private final WriteDeadline deadline;
@@ -31,14 +32,14 @@ public final class Deadman {
     private final Thread thread;
     private volatile boolean closed;
 
-    /// A lock that a look waits for may use up the permit of a wake-up.
+    /// Records a wake-up, because waiting for a lock during a check can consume the unpark permit.
     private volatile boolean woken;
 
     private DeadmanWatch known;
 
-    /// @param paused maintenance mode: nothing is fenced, as the operator has the instance in
-    ///     hand.
-    /// @param graceAtStart how long an adopted primary may run before its lease is proven.
+    /// @param paused whether the cluster is in maintenance mode, in which nothing is fenced because
+    ///     the operator controls the instance.
+    /// @param graceAtStart how long an adopted primary may run before its lease is confirmed.
     public Deadman(
             WriteDeadline deadline,
             FencedServer instance,
@@ -57,7 +58,7 @@ public final class Deadman {
         thread.start();
     }
 
-    /// The deadline or the server may have changed. Any thread.
+    /// Signals that the deadline or the server may have changed. Any thread may call this.
     public void wake() {
         woken = true;
         LockSupport.unpark(thread);
@@ -68,8 +69,8 @@ public final class Deadman {
         LockSupport.unpark(thread);
     }
 
-    /// What fails is tried again at the next look: a process table that cannot be read now can be
-    /// read in a moment.
+    /// A failed check is retried, because errors such as an unreadable process table can be
+    /// transient.
     private void watch() {
         boolean failed = false;
         while (!closed) {
@@ -89,8 +90,8 @@ public final class Deadman {
         }
     }
 
-    /// A thread's sleep stands still with a suspended machine, and the guard's timer does not. So a
-    /// primary without a guard is watched closely all the time.
+    /// A thread's sleep does not advance while the machine is suspended, but the guard's timer
+    /// does. A primary without a guard is therefore always checked at the short interval.
     Duration untilNextLook() {
         WriteDeadline.Term term = deadline.current();
         if (term == null) {
@@ -102,7 +103,7 @@ public final class Deadman {
                 : LOOK_EVERY;
     }
 
-    /// One look; acts at once.
+    /// Checks the deadline once, and fences the server immediately if necessary.
     void look() {
         if (paused.getAsBoolean()) {
             known = known.paused();

@@ -1,20 +1,20 @@
 package io.tamada.agent.fencing;
 
-/// The instance as the deadman needs it. Calls come from its own thread at any time; they share
-/// no lock with the loop or with operations, write no file and log nothing.
+/// The operations that the fencing thread needs on the instance. That thread may call them at any
+/// time. They share no lock with the HA loop or with server tasks, write no file and log nothing.
 public interface FencedServer {
 
     /// Whether the server might accept writes now or in a moment.
     boolean mayBePrimary();
 
-    /// SIGQUIT to the postmaster: an immediate shutdown, which a stopped postmaster does not act
-    /// on.
+    /// Sends SIGQUIT to the postmaster for an immediate shutdown. A suspended postmaster does not
+    /// act on it.
     void quit();
 
-    /// SIGKILL to every process of the instance.
+    /// Sends SIGKILL to every process of the instance.
     void kill();
 
-    /// Whether the guard has a deadline, too.
+    /// Whether the guard is also armed with a deadline.
     default boolean isGuarded() {
         return false;
     }

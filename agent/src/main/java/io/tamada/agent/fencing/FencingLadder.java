@@ -9,14 +9,14 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.Fencing;
 import org.jspecify.annotations.Nullable;
 
-/// The rungs outside the virtual machine, as one.
+/// Combines the fencing layers outside the JVM: the guard and the kernel watchdog.
 public final class FencingLadder implements Fencing {
 
     private final @Nullable Guard guard;
     private final @Nullable LinuxWatchdog watchdog;
 
-    /// @param guard null where none is wanted.
-    /// @param watchdog null where none is wanted.
+    /// @param guard null if the guard is turned off.
+    /// @param watchdog null if the watchdog is turned off.
     public FencingLadder(@Nullable Guard guard, @Nullable LinuxWatchdog watchdog) {
         this.guard = guard;
         this.watchdog = watchdog;
@@ -36,8 +36,8 @@ public final class FencingLadder implements Fencing {
                 watchdog == null
                         ? new Armed.Confirmed()
                         : armed("watchdog", watchdog.arm(term), watchdog.mode());
-        // The watchdog is fed also where the guard is missing. Few machines have one that can be
-        // used: beside a guard that stands, its absence is nothing to be alarmed about.
+        // The watchdog is armed even if the guard is unavailable. Few machines have a usable
+        // watchdog, so a missing optional one is not reported while the guard is armed.
         boolean guarded = guard != null && ofGuard instanceof Armed.Confirmed;
         boolean guardDecides =
                 ofGuard instanceof Armed.Refused
@@ -69,7 +69,7 @@ public final class FencingLadder implements Fencing {
             return quiet;
         }
         String unknown = guard.disarm();
-        // A guard that is missing now is told when it has been started again.
+        // An unavailable guard receives the request when it has been restarted.
         return quiet && (unknown == null || guard.rung().state() == State.UNAVAILABLE);
     }
 

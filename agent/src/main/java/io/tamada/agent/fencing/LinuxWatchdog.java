@@ -14,19 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// The last rung: the kernel resets the machine when the lease was not renewed in time, as under
-/// Patroni with the same settings.
+/// The last fencing layer: the kernel resets the machine if the lease is not renewed in time, as it
+/// does under Patroni with the same settings.
 ///
-/// The countdown begins anew only when a renewal has been proven, and only where it ends before
-/// the lease does. For the loop's thread.
+/// The countdown restarts only after a confirmed renewal, and only if it then ends before the lease
+/// expires. Only the HA loop's thread uses this class.
 public final class LinuxWatchdog {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinuxWatchdog.class);
 
-    /// Patroni's word for half the ttl.
+    /// The value of `safety_margin` that means half the ttl, as in Patroni.
     private static final int HALF_THE_TTL = -1;
 
-    /// The least ttl that Patroni knows; its default margin of 5 s is meant for those.
+    /// Patroni's minimum ttl. Its default margin of 5 s assumes at least this value.
     private static final int PATRONI_LEAST_TTL_SECONDS = 20;
 
     private static final int UNSET = 0;
@@ -40,17 +40,17 @@ public final class LinuxWatchdog {
 
     private boolean open;
 
-    /// What the device has taken.
+    /// The timeout that has been set on the device.
     private int timeoutSeconds = UNSET;
 
     private boolean stoppable;
     private @Nullable String missing;
     private @Nullable Monotonic missingSince;
 
-    /// When it was last refused to begin; null when it was not.
+    /// When arming last failed; null if the latest attempt succeeded.
     private @Nullable Monotonic failedAt;
 
-    /// @param marginSeconds between the reset and the end of the lease; -1 means half the ttl.
+    /// @param marginSeconds the time from the reset to the lease's expiry; -1 means half the ttl.
     public LinuxWatchdog(Mode mode, int marginSeconds, WatchdogDevice device, TimeSource time) {
         this.mode = mode;
         this.marginSeconds = marginSeconds;
@@ -62,12 +62,11 @@ public final class LinuxWatchdog {
         return mode;
     }
 
-    /// How it stands.
+    /// Returns the state of this fencing layer.
     public Rung rung() {
         if (!open) {
             String unusable = device.whyUnusable();
-            // A member that may not lead never opens the device again, so an old failure is
-            // forgotten.
+            // An old failure expires, because an ineligible member never reopens the device.
             boolean isOld =
                     failedAt != null && time.now().isAtOrAfter(failedAt.plus(FAILURE_COUNTS_FOR));
             note(unusable != null ? unusable : failedAt == null || isOld ? null : missing);
@@ -77,9 +76,9 @@ public final class LinuxWatchdog {
                 mode, missing == null ? state : State.UNAVAILABLE, missing, missingSince, 0, 0);
     }
 
-    /// A renewal was proven: begins the countdown anew, and opens the device for the first one.
+    /// Restarts the countdown after a confirmed renewal. The first call opens the device.
     ///
-    /// @return null when it counts, and ends before the lease; otherwise what is wrong.
+    /// @return null if the countdown is running and ends before the lease; otherwise the problem.
     public @Nullable String arm(WriteDeadline.Term term) {
         note(count(term));
         failedAt = missing == null ? null : time.now();
@@ -92,7 +91,7 @@ public final class LinuxWatchdog {
             return "safety_margin leaves it %d s, less than loop_wait".formatted(wanted);
         }
         if (time.now().plus(Duration.ofSeconds(wanted)).isAtOrAfter(term.mayWriteUntil())) {
-            // The proof is older than the margin. What counts already ends early enough.
+            // The renewal is older than the margin. A countdown that is running ends early enough.
             return timeoutSeconds == UNSET ? "the last renewal was proven too late" : null;
         }
         if (timeoutSeconds != wanted) {
@@ -131,8 +130,8 @@ public final class LinuxWatchdog {
             return half;
         }
         int left = seconds - marginSeconds;
-        // Below it, the machine is reset no earlier than the guard would have ended the server: an
-        // election of etcd takes longer than half of such a ttl.
+        // With a ttl below Patroni's minimum, the machine is reset no earlier than the guard would
+        // have stopped the server, because an etcd election takes longer than half of such a ttl.
         Duration late = timing.ttl().plus(timing.loopWait()).plus(timing.retryTimeout());
         return seconds < PATRONI_LEAST_TTL_SECONDS
                 ? Math.max(left, (int) ((late.toSeconds() + 1) / 2))
@@ -143,10 +142,10 @@ public final class LinuxWatchdog {
         LOG.warn("watchdog: this device cannot be stopped; if the agent ends, it resets");
     }
 
-    /// The server cannot accept writes, or the operator has it in hand. A device that cannot be
-    /// stopped is kept from striking as long as this is called again, before its time is up.
+    /// Disarms the watchdog when the server cannot accept writes or the operator controls it. If
+    /// the device cannot be stopped, the caller must repeat this call before each timeout.
     ///
-    /// @return whether it does not strike for now.
+    /// @return whether a reset is prevented for now.
     public boolean disarm() {
         if (!open) {
             return true;
@@ -157,11 +156,11 @@ public final class LinuxWatchdog {
             return true;
         }
         if (stoppable) {
-            // It said that it could be.
+            // The device reported that it can be stopped, but stopping it failed.
             stoppable = false;
             warn();
         }
-        // From here it counts without regard to the lease.
+        // From now on, the countdown is unrelated to the lease.
         timeoutSeconds = UNSET;
         return device.keepAlive();
     }

@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The third rung of the fencing ladder: a process outside the virtual machine that knows the
-/// deadline and acts on it whatever has become of the agent.
+/// Manages the guard, which is the third fencing layer. The guard is a process outside the JVM that
+/// enforces the write deadline regardless of the agent's state.
 ///
-/// A thread of its own keeps one: it connects to the guard that an earlier life of this agent has
-/// left, or starts one, hands on what the loop has ordered, and when the guard is lost puts
-/// another in its place, which hears the last order at once. The loop waits for a confirmation no
-/// longer than {@link #CONFIRM_WITHIN}.
+/// A dedicated thread connects to the guard that a previous run of this agent left, or starts a new
+/// one, and forwards the HA loop's requests to it. If the guard is lost, the thread starts a
+/// replacement and immediately sends it the latest request. The HA loop waits at most
+/// [#CONFIRM_WITHIN] for a confirmation.
 ///
-/// Never told to stand down when the agent ends: that is the loop's decision, by what it has
-/// observed.
+/// The guard is never disarmed merely because the agent exits. Only the HA loop decides that, from
+/// its observations.
 public final class Guard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
@@ -46,11 +46,11 @@ public final class Guard implements AutoCloseable {
     private static final Duration ASK_DISARMED_EVERY = Duration.ofSeconds(5);
     private static final Duration ANSWER_ROUND = Duration.ofMillis(50);
 
-    /// Rounds without an answer, not a time: after a pause of the whole machine the clock has
-    /// moved on, and the guard has to have its chance to run.
+    /// This limit is a number of rounds and not a duration. After the whole machine was frozen, the
+    /// clock has advanced, but the guard must still get a chance to run.
     private static final int SILENT_ROUNDS = 40;
 
-    /// A process that outlives SIGKILL for so many rounds hangs on a disk.
+    /// A process that survives SIGKILL for this many rounds is blocked in disk I/O.
     private static final int DYING_ROUNDS = 40;
 
     private static final long NEVER_STRUCK = -1;
@@ -58,7 +58,7 @@ public final class Guard implements AutoCloseable {
     private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /// @param lateness how long after the deadline the guard came to act.
+    /// @param lateness how long after the deadline the guard acted.
     public record Strike(Instant at, Duration lateness) {}
 
     private final GuardProgram program;
@@ -79,12 +79,13 @@ public final class Guard implements AutoCloseable {
     private long seenLateness = NEVER_STRUCK;
     private String lastFailure = "";
 
-    /// @param directory where the guard may have its socket; private to this user.
-    /// @param dataDirectory as the instance's processes have it as their working directory.
-    /// @param unseen why the guard would not recognise those processes, which it looks for as this
-    ///     process does; null when it would.
-    /// @param struck hears when the deadline had passed and the guard ended the server; called by
-    ///     the guard's keeper, and by the wall clock.
+    /// @param directory the directory for the guard's socket; private to this user.
+    /// @param dataDirectory the data directory, as it appears as the working directory of the
+    ///     instance's processes.
+    /// @param unseen returns why the guard would not find those processes, or null if it would. The
+    ///     guard searches for them in the same way as this process.
+    /// @param struck called on the guard's manager thread when the deadline has passed and the
+    ///     guard has stopped the server. The reported time is wall-clock time.
     public Guard(
             GuardProgram program,
             Path directory,
@@ -108,7 +109,7 @@ public final class Guard implements AutoCloseable {
         keeper.start();
     }
 
-    /// Whether a guard runs there.
+    /// Whether a guard is running in this directory.
     public static boolean standsIn(Path directory) {
         try {
             return GuardPlace.isGuard(new GuardPlace(directory).pid());
@@ -117,8 +118,8 @@ public final class Guard implements AutoCloseable {
         }
     }
 
-    /// Ends guards that earlier agents have left: an armed one must not strike where none is
-    /// wanted.
+    /// Terminates the guards that earlier agents have left. An armed one must not fence the server
+    /// after the guard has been turned off.
     public static void retireAll(Path directory) {
         GuardPlace place = new GuardPlace(directory);
         try (SocketChannel own = place.connect()) {
@@ -129,10 +130,10 @@ public final class Guard implements AutoCloseable {
         retire(place.strangers());
     }
 
-    /// Lets the deadline of a guard pass now, unless an agent is connected to it.
+    /// Makes the guard's deadline expire immediately, unless an agent is connected to the guard.
     ///
-    /// @return whether no process of the instance is left, and none can live until an agent is
-    ///     back.
+    /// @return true if no process of the instance is left and none can survive until an agent
+    ///     returns.
     public static boolean expire(Path directory) {
         try (GuardLink guard = new GuardLink(new GuardPlace(directory).connect())) {
             for (int round = 0; round < DYING_ROUNDS; round++) {
@@ -151,15 +152,15 @@ public final class Guard implements AutoCloseable {
         }
     }
 
-    /// Makes a deadline known.
+    /// Sends a deadline to the guard.
     ///
-    /// @return null when the guard has it, or else why not.
+    /// @return null if the guard has confirmed it and can enforce it; otherwise the reason.
     public @Nullable String arm(Monotonic quitBy, Monotonic killBy) {
         String failed = tell(Request.ARM, quitBy.nanos(), killBy.nanos());
         return failed == null ? unseen.get() : failed;
     }
 
-    /// @return null when the guard stands down, or else why that is not known.
+    /// @return null if the guard has confirmed that it is disarmed; otherwise why it has not.
     public @Nullable String disarm() {
         return tell(Request.DISARM, 0, 0);
     }
@@ -173,7 +174,8 @@ public final class Guard implements AutoCloseable {
         return desk.await(number, CONFIRM_WITHIN);
     }
 
-    /// The guard's state. A guard that would not find the server counts as none.
+    /// Returns the guard's state. A guard that would not find the server is reported as
+    /// unavailable.
     public Rung rung() {
         Rung rung = desk.rung();
         String reason = unseen.get();
@@ -236,7 +238,8 @@ public final class Guard implements AutoCloseable {
         }
     }
 
-    /// A guard that answers and is ours; null when there is none to be had now.
+    /// Connects to a responsive guard for this data directory, and starts one if necessary. Returns
+    /// null if none is available now.
     private @Nullable GuardLink connected() throws InterruptedException {
         String directory = dataDirectory.get();
         GuardLink living = greeted(directory);
@@ -302,7 +305,7 @@ public final class Guard implements AutoCloseable {
         return null;
     }
 
-    /// A guard that is stopped holds the place of one that works.
+    /// Kills an unresponsive guard, because it prevents a working one from starting.
     private void endHungOne() throws IOException {
         long pid = place.pid();
         if (GuardPlace.isGuard(pid)) {
@@ -342,9 +345,9 @@ public final class Guard implements AutoCloseable {
         }
     }
 
-    /// Tells of a strike once, also of one that the guard did before this agent began, and of one
-    /// after which it was disarmed before it was asked. That it came is the news; signals other
-    /// than SIGKILL are not counted.
+    /// Reports each fencing event once. This includes an event from before this agent started, and
+    /// one after which the guard was disarmed before the next poll. The event is reported even if
+    /// no process needed SIGKILL, which is the only signal that the guard counts.
     private void tellStrike(Reply reply, boolean first) {
         boolean struckNow = reply.state() == State.FIRED && seen != State.FIRED;
         boolean struckBetween = !first && reply.latenessNanos() != seenLateness;
@@ -365,7 +368,8 @@ public final class Guard implements AutoCloseable {
         struck.accept(new Strike(at, Duration.ofNanos(reply.latenessNanos())));
     }
 
-    /// Sends guards of other versions away, once ours has an order of this life.
+    /// Terminates guards of other versions. It is called once the current guard has confirmed a
+    /// request from this run of the agent.
     private static void retire(List<UnixDomainSocketAddress> guards) {
         for (UnixDomainSocketAddress address : guards) {
             try (SocketChannel stranger = SocketChannel.open(address)) {

@@ -5,7 +5,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// The frames that agent and guard exchange; `agent/src/main/c/protocol.h` says what is in them.
+/// Encodes and decodes the frames that the agent and the guard exchange.
+/// `agent/src/main/c/protocol.h` defines their layout.
 final class GuardFrames {
 
     static final int BYTES = 48;
@@ -40,12 +41,13 @@ final class GuardFrames {
         FIRED
     }
 
-    /// @param cleared whether it has fired, and has found no process of the instance since.
-    /// @param killAtNanos the deadline in force or, after it has passed, the last one; an instant
-    ///     of CLOCK_BOOTTIME.
-    /// @param kills processes that were sent SIGKILL since this guard began.
-    /// @param latenessNanos first SIGKILL of the last firing after its instant; -1 before.
-    /// @param directoryHash of the data directory's path.
+    /// @param cleared whether the guard has fired and has found no process of the instance since.
+    /// @param killAtNanos the current deadline or, after it has passed, the last one, as a time of
+    ///     CLOCK_BOOTTIME.
+    /// @param kills the number of processes that were sent SIGKILL since this guard started.
+    /// @param latenessNanos the delay from the deadline to the first SIGKILL when the guard last
+    ///     fired; -1 if it has never fired.
+    /// @param directoryHash the hash of the data directory's path.
     record Reply(
             State state,
             boolean memoryLocked,
@@ -67,7 +69,7 @@ final class GuardFrames {
         return ByteBuffer.allocate(BYTES).order(ByteOrder.nativeOrder());
     }
 
-    /// Null when this is no reply of a guard of this version.
+    /// Returns null if the frame is not a response from a guard of this version.
     static @Nullable Reply reply(ByteBuffer whole) {
         ByteBuffer frame = whole.duplicate().order(ByteOrder.nativeOrder()).flip();
         if (frame.getInt() != MAGIC || frame.getShort() != VERSION) {
@@ -89,7 +91,7 @@ final class GuardFrames {
                 frame.getLong());
     }
 
-    /// FNV-1a, by which a guard says whose instance it watches.
+    /// Computes the FNV-1a hash by which a guard identifies the data directory that it watches.
     static long hash(String path) {
         long hash = 0xcbf29ce484222325L;
         for (byte each : path.getBytes(StandardCharsets.UTF_8)) {

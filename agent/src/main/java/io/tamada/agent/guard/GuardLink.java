@@ -10,7 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to a guard. For the thread that looks after it, except for {@link #wake}.
+/// One connection to a guard. Only the guard's manager thread may use it, except for [#wake].
 final class GuardLink implements AutoCloseable {
 
     private final SocketChannel channel;
@@ -25,7 +25,7 @@ final class GuardLink implements AutoCloseable {
         channel.register(selector, SelectionKey.OP_READ);
     }
 
-    /// @return the sequence number that the reply will bear.
+    /// @return the sequence number that the response will carry.
     long send(Request request, long quitAt, long killAt) throws IOException {
         sequence++;
         ByteBuffer frame = GuardFrames.request(request, sequence, quitAt, killAt);
@@ -35,9 +35,9 @@ final class GuardLink implements AutoCloseable {
         return sequence;
     }
 
-    /// The next reply; null when none came within the timeout, or {@link #wake} was called.
+    /// Returns the next response, or null if none arrived within the timeout or [#wake] was called.
     ///
-    /// @throws IOException when the guard has gone or is none of ours.
+    /// @throws IOException if the guard has exited or the peer is not a guard of this version.
     @Nullable Reply receive(Duration timeout) throws IOException {
         selector.select(Math.max(1, timeout.toMillis()));
         selector.selectedKeys().clear();
@@ -56,7 +56,7 @@ final class GuardLink implements AutoCloseable {
         return reply;
     }
 
-    /// Ends a wait in {@link #receive}. Any thread.
+    /// Ends a wait in [#receive]. Any thread may call this.
     void wake() {
         selector.wakeup();
     }
@@ -66,12 +66,12 @@ final class GuardLink implements AutoCloseable {
         try {
             selector.close();
         } catch (IOException _) {
-            // Nothing is left to be done about it.
+            // The selector is no longer used, so the error can be ignored.
         }
         try {
             channel.close();
         } catch (IOException _) {
-            // As above.
+            // The channel is no longer used, so the error can be ignored.
         }
     }
 }

@@ -12,11 +12,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Orders from the loop's thread to the one that speaks to the guard, and the guard's answers on
-/// their way back. The lock is held for a few assignments only.
+/// Passes requests from the HA loop's thread to the thread that communicates with the guard, and
+/// passes the guard's responses back. The lock is held only for a few assignments.
 final class GuardMailbox {
 
-    /// What the guard is to be told; the newest counts.
+    /// A request for the guard. A newer request replaces an older one.
     record Order(long number, Request request, long quitAt, long killAt) {}
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -38,7 +38,7 @@ final class GuardMailbox {
         this.missingSince = time.now();
     }
 
-    /// Leaves an order.
+    /// Submits a request and returns its number.
     long post(Request request, long quitAt, long killAt) {
         lock.lock();
         try {
@@ -51,9 +51,9 @@ final class GuardMailbox {
         }
     }
 
-    /// Waits until an order was confirmed; not at all while no guard can be had.
+    /// Waits until a request is confirmed. It does not wait while no guard can be started.
     ///
-    /// @return null when it was, or else why not.
+    /// @return null if the request was confirmed; otherwise the reason.
     @Nullable String await(long number, Duration timeout) {
         lock.lock();
         try {
@@ -94,7 +94,7 @@ final class GuardMailbox {
         }
     }
 
-    /// The newest order, if the guard has not confirmed it yet.
+    /// Returns the newest request if the guard has not confirmed it yet.
     @Nullable Order open() {
         lock.lock();
         try {
@@ -104,7 +104,8 @@ final class GuardMailbox {
         }
     }
 
-    /// A guard stands; it hears the newest order again, since it may be another one.
+    /// Records that a guard is connected. The newest request is sent again, because the guard may
+    /// be a new process.
     void present(Reply first, boolean repaired) {
         lock.lock();
         try {
@@ -120,7 +121,7 @@ final class GuardMailbox {
         }
     }
 
-    /// @param number of the order that this answers, or zero.
+    /// @param number the number of the request that the response confirms, or zero.
     void answered(Reply reply, long number) {
         lock.lock();
         try {
@@ -132,7 +133,7 @@ final class GuardMailbox {
         }
     }
 
-    /// @param isFinal whether there is no use in waiting for it now.
+    /// @param isFinal true if callers should not wait for a guard at present.
     void absent(String reason, boolean isFinal) {
         lock.lock();
         try {

@@ -11,23 +11,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The private directory in which a guard keeps its socket and its pid.
+/// The private directory in which a guard keeps its socket and its PID file.
 record GuardPlace(Path directory) {
 
-    /// What `sun_path` has room for, its final zero left out (manual page unix(7)).
+    /// The capacity of `sun_path` without the terminating zero byte; see unix(7).
     private static final int LONGEST_ADDRESS = 107;
 
     private static final Path PROC = Path.of("/proc");
 
-    /// Connects to the guard of our version.
+    /// Connects to the guard of this version.
     ///
-    /// @throws IOException when none listens.
+    /// @throws IOException if no guard is listening.
     SocketChannel connect() throws IOException {
         return SocketChannel.open(UnixDomainSocketAddress.of(address(GuardFrames.SOCKET)));
     }
 
-    /// The guard's working directory is this one: where the path is too long for an address, the
-    /// way through /proc is short.
+    /// If the socket's path is too long for an address, a shorter path through `/proc` is used.
+    /// This works because the directory is the guard's working directory.
     private Path address(String socket) throws IOException {
         Path direct = directory.resolve(socket);
         return direct.toString().getBytes(StandardCharsets.UTF_8).length <= LONGEST_ADDRESS
@@ -35,7 +35,7 @@ record GuardPlace(Path directory) {
                 : PROC.resolve(Long.toString(pid())).resolve("cwd").resolve(socket);
     }
 
-    /// The pid that the guard of our version has written.
+    /// Reads the PID that the guard of this version has written.
     long pid() throws IOException {
         String text = Files.readString(directory.resolve(GuardFrames.PID)).strip();
         try {
@@ -45,7 +45,7 @@ record GuardPlace(Path directory) {
         }
     }
 
-    /// Whether that pid is a guard's still.
+    /// Whether the PID still belongs to a guard.
     static boolean isGuard(long pid) {
         try {
             String program =
@@ -57,7 +57,7 @@ record GuardPlace(Path directory) {
         }
     }
 
-    /// Guards of other versions, which an agent of another release has left.
+    /// Returns the sockets of guards of other versions, which an agent of another release has left.
     List<UnixDomainSocketAddress> strangers() {
         List<UnixDomainSocketAddress> found = new ArrayList<>();
         try (DirectoryStream<Path> sockets =

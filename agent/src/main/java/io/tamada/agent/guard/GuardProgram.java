@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The guard's executable, and how it is started.
+/// Locates and starts the guard's executable.
 ///
-/// @param file the executable; null where this installation has none.
+/// @param file the executable; null if this installation has none.
 public record GuardProgram(@Nullable Path file) {
 
     static final String NAME = "tamada-guard";
@@ -22,10 +22,10 @@ public record GuardProgram(@Nullable Path file) {
     private static final int LISTENS = 0;
     private static final int ANOTHER_LISTENS = 3;
 
-    /// In the distribution it lies beside the directory of the jars.
+    /// In the distribution, the executable is in `libexec`, next to the directory of the jars.
     ///
-    /// The class path is asked first: a class out of an AOT cache says that it comes from the jar
-    /// with which the cache was made, wherever the program has been copied since.
+    /// The class path is checked first. A class that is loaded from an AOT cache reports the jar
+    /// from which the cache was built, even if the installation has been moved since.
     public static GuardProgram ofThisInstallation() {
         String classPath = System.getProperty("java.class.path", "");
         Path found =
@@ -42,7 +42,7 @@ public record GuardProgram(@Nullable Path file) {
         }
         try {
             Path code = Path.of(source.getLocation().toURI());
-            // Classes in a build directory have it in the stage beside them.
+            // In a build directory, the executable is under `stage`, next to the classes.
             return Files.isDirectory(code)
                     ? executable(code.resolveSibling("stage"))
                     : besideJar(code);
@@ -61,9 +61,9 @@ public record GuardProgram(@Nullable Path file) {
         return Files.isExecutable(program) ? program : null;
     }
 
-    /// Starts a guard, which goes on in a session of its own.
+    /// Starts a guard, which continues in its own session.
     ///
-    /// @return null once one listens, this one or another; otherwise why none does.
+    /// @return null once this or another guard is listening; otherwise the reason for the failure.
     @Nullable String start(Path directory, String dataDirectory) throws InterruptedException {
         if (file == null) {
             return "this installation has no program " + NAME;

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 
-/// The program that [ReleaseWatch] runs after the deaths. Whatever fails here, the lease runs out.
+/// The program that [ReleaseWatch] runs to release the leader lock after the agent and the server
+/// have died. If it fails for any reason, the lease expires as usual.
 public final class ReleaseMain {
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -27,7 +28,7 @@ public final class ReleaseMain {
                                 Objects.requireNonNull(System.getenv(ReleaseOrder.VARIABLE))));
             }
         } catch (IOException | RuntimeException failure) {
-            // Its message may quote the order.
+            // The exception's message is not printed, because it may quote the etcd password.
             System.err.println(
                     "the guard has not released the leader key: "
                             + failure.getClass().getSimpleName());
@@ -39,8 +40,8 @@ public final class ReleaseMain {
             if (!order.etcdUrls().isEmpty()) {
                 etcd.follow(order::etcdUrls);
             }
-            // The reason goes first, so that the next leader finds it.
-            // An agent that takes the key back removes it.
+            // The reason is recorded first, so that the next leader finds it. An agent that
+            // reacquires the leader lock removes it.
             DeadLeader.recordRelease(
                     new PatroniControlStore(etcd.kv(), order.namespace(), order.scope()),
                     order.key(),

@@ -7,13 +7,15 @@ import io.tamada.dcs.EtcdSettings;
 import java.io.IOException;
 import java.util.List;
 
-/// All that [ReleaseMain] needs to know, as the agent knew it: its files may have changed since.
+/// The input of [ReleaseMain]. It is captured from the running agent, because the configuration
+/// files may have changed since the agent read them.
 ///
-/// @param etcdUrls where the etcd of whole nodes is; empty for any other.
+/// @param etcdUrls the endpoints of the managed etcd; empty for an external etcd.
 public record ReleaseOrder(
         EtcdSettings etcd, List<String> etcdUrls, String namespace, String scope, LeaderKey key) {
 
-    /// It has etcd's password, and other users can read a command line.
+    /// The request is passed in the environment, because it contains the etcd password and other
+    /// users can read a command line.
     static final String VARIABLE = "TAMADA_RELEASE_ORDER";
 
     String json() throws IOException {
@@ -24,7 +26,7 @@ public record ReleaseOrder(
         return mapper().readValue(json, ReleaseOrder.class);
     }
 
-    /// Methods such as `isLoopback` are written as properties, too.
+    /// Unknown properties are ignored, because methods such as `isLoopback` are serialized too.
     private static ObjectMapper mapper() {
         return new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }

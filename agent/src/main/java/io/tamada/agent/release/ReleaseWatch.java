@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a shell that runs [ReleaseMain] when this process has died, and the postmaster too. The
-/// guard cannot: it speaks neither gRPC nor TLS, and must never wait for a disk.
+/// Maintains a shell that runs [ReleaseMain] when both this process and the postmaster have died.
+/// The guard cannot release the leader lock itself: it supports neither gRPC nor TLS, and must
+/// never wait for a disk.
 public final class ReleaseWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseWatch.class);
 
-    /// `read` waits on a pipe that ends with this process. After a ttl there is nothing to release.
+    /// `read` blocks on a pipe that closes when this process exits. The wait for the postmaster is
+    /// limited to one ttl, after which the lease has expired anyway.
     private static final String SCRIPT =
             "read _; timeout \"$1\" tail -s 0.05 --pid=\"$2\" -f /dev/null && shift 2 && exec \"$@\"";
 
@@ -35,7 +37,7 @@ public final class ReleaseWatch implements AutoCloseable {
     private final Path guardDirectory;
     private final Function<LeaderKey, ReleaseOrder> orders;
 
-    /// The start of a process may wait for a disk, which the loop must not.
+    /// Starting a process can block on disk I/O, so it must not happen on the HA loop's thread.
     private final ExecutorService starter =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().name("release-watch").daemon().factory());
@@ -48,13 +50,14 @@ public final class ReleaseWatch implements AutoCloseable {
         this.orders = orders;
     }
 
-    /// Called by the loop's thread, after each turn.
+    /// Called on the HA loop's thread after each cycle.
     ///
-    /// @param postmaster its pid; zero when there is none.
+    /// @param postmaster the postmaster's PID; zero if it is not running.
     public void observed(Snapshot turn, long postmaster) {
         LeaderKey key = GuardRelease.key(turn);
         if (key != null && postmaster == 0) {
-            // The server has died, and this process may follow before it has handed over.
+            // The server has died. The shell stays, because this process may die before it steps
+            // down.
             return;
         }
         Watched now =
@@ -99,14 +102,15 @@ public final class ReleaseWatch implements AutoCloseable {
         return builder.start();
     }
 
-    /// The command line of this process up to its main class.
+    /// Returns the command line of this process up to, but not including, its main class.
     private static List<String> thisJava() throws IOException {
         return Stream.of(Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1))
                 .takeWhile(word -> !word.startsWith("io.tamada."))
                 .toList();
     }
 
-    /// The signal goes before the pipe is closed, which the shell would take for our death.
+    /// The shell is killed before the pipe closes, because it would take that for the agent's
+    /// death.
     private void endShell() {
         Process running = shell;
         if (running != null) {
@@ -114,7 +118,7 @@ public final class ReleaseWatch implements AutoCloseable {
         }
     }
 
-    /// An agent that ends in order has handed over, or has a successor.
+    /// An agent that exits cleanly has stepped down or is being restarted, so no release is needed.
     @Override
     public void close() {
         wanted = null;

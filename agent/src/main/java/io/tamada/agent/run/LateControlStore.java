@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The store for the API, which answers before there is a connection to it.
+/// The DCS access of the REST API, which starts before the agent has connected to etcd. Calls fail
+/// until the connection exists.
 public final class LateControlStore implements ControlStore {
 
     private static final String NOT_YET = "the agent is not connected to the store yet";

@@ -19,15 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Writes what the loop decides, on change only: a line a decision, with the rule that made it.
+/// Logs the HA loop's decisions when they change, one line per decision with the rule that made it.
 public final class LogJournal implements LoopJournal {
 
     private static final Logger LOG = LoggerFactory.getLogger("tamada");
 
-    /// Longer than a planned change of the leader takes.
+    /// The time after which a persistent state is logged as a warning. A planned leader change
+    /// takes less.
     private static final Duration LASTING = Duration.ofSeconds(10);
 
-    /// So much of a text that stands in the line before says which one is meant.
+    /// A long error that was just logged is abbreviated to this length, which is enough to identify
+    /// it.
     private static final int LONG_TEXT = 80;
 
     private final String overrule;
@@ -67,12 +69,12 @@ public final class LogJournal implements LoopJournal {
         warnWhenItLasts(decision, severity);
     }
 
-    /// Without how long somebody was waited for: it is another time at each turn.
+    /// Removes wait times from the text, because they differ in every cycle.
     private static String meaning(String because) {
         return because.replaceAll("\\d+ ms\\b", "ms");
     }
 
-    /// Rules that take turns, as those of a member that waits for a leader do, last together.
+    /// Alternating rules, such as those of a member that waits for a leader, count as one period.
     private void warnWhenItLasts(Decision decision, Severity severity) {
         if (severity != Severity.GRAVE_WHEN_IT_LASTS) {
             lastsSince = null;
@@ -156,7 +158,7 @@ public final class LogJournal implements LoopJournal {
         }
     }
 
-    /// What was to be done, in words: `start as primary`.
+    /// Returns the name of the action in words, such as `start as primary`.
     private static String name(Action action) {
         String type =
                 action instanceof Action.Instance(var command)

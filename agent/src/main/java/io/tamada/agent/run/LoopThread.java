@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Drives the loop on the calling thread until a decision ends the agent.
+/// Runs the HA loop on the calling thread until a decision makes the agent exit.
 ///
-/// A turn that throws is a bug. The lease is not renewed by a turn that did not happen, so the
-/// deadman bounds the harm; the next turn gets its chance meanwhile, because most causes pass and
-/// stopping a healthy primary for a bug in its agent is a high price. An error of the JVM itself
-/// (out of memory, an assertion) ends the process.
+/// An exception in a cycle is a bug. A failed cycle does not renew the lease, so the fencing thread
+/// limits the damage. The loop continues in the meantime, because most causes are transient and
+/// stopping a healthy primary for a bug in its agent is costly. A JVM error, such as running out of
+/// memory or a failed assertion, terminates the process.
 public final class LoopThread {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopThread.class);
@@ -25,14 +25,14 @@ public final class LoopThread {
     private final Waker waker;
     private final Supplier<Action.@Nullable Exit> otherEnd;
 
-    /// @param otherEnd a reason to end that the loop does not know; asked after every turn.
+    /// @param otherEnd supplies a reason to exit from outside the loop; polled after every cycle.
     public LoopThread(HaLoop loop, Waker waker, Supplier<Action.@Nullable Exit> otherEnd) {
         this.loop = loop;
         this.waker = waker;
         this.otherEnd = otherEnd;
     }
 
-    /// Returns with what ended the agent.
+    /// Returns the reason why the agent exits.
     public Action.Exit run() throws InterruptedException {
         while (true) {
             Duration sleep;

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether this member's name can be used, asked with the store's first answer. Two agents of one
-/// name would take each other's leader key for their own, and of two members whose names give one
-/// and the same slot only one can stream. While the name is taken the store counts as unreachable,
-/// so that nothing is published, won or promoted under it.
+/// Checks on the first successful DCS read whether this member's name can be used. Two agents with
+/// the same name would each treat the other's leader lock as their own, and of two members whose
+/// names map to the same replication slot only one can stream. While the name is taken, the DCS is
+/// reported as unreachable, so that the agent neither publishes, acquires the lock nor promotes.
 public final class NameCheck {
 
-    /// Asked once in the life of an agent; a busy one may take its time.
+    /// The probe runs only once per start of the agent, and a busy peer may be slow to respond.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(NameCheck.class);
@@ -34,20 +34,20 @@ public final class NameCheck {
     private boolean toldOfSlot;
     private @Nullable String taken;
 
-    /// @param hasData whether there is a data directory. A member that has one is not kept from
-    ///     starting by a slot: it may be the one that leads.
+    /// @param hasData whether a data directory exists. A slot name conflict does not prevent a
+    ///     member with data from starting, because that member may be the leader.
     public NameCheck(MemberProfile self, PeerProbe peers, BooleanSupplier hasData) {
         this.self = self;
         this.peers = peers;
         this.hasData = hasData;
     }
 
-    /// Why the name cannot be used; null when it can, or when that is not known yet.
+    /// Returns why the name cannot be used, or null if it can or has not been checked yet.
     public @Nullable String taken() {
         return taken;
     }
 
-    /// What the store has answered, or why that does not count.
+    /// Returns the result of the DCS read, or an unreachable result if the name is taken.
     public ReadOutcome checked(ReadOutcome outcome) {
         if (outcome instanceof ReadOutcome.View(ClusterView view, _, _)) {
             if (!asked) {
@@ -72,7 +72,7 @@ public final class NameCheck {
         return report instanceof PeerReport.Answered ? taken(self.name(), known.apiUrl()) : null;
     }
 
-    /// @param isNew whether this one can still be given another name.
+    /// @param isNew whether this member can still be renamed.
     private void lookForSlot(ClusterView view, boolean isNew) {
         String shared = whySlotShared(view);
         if (shared == null) {
@@ -100,7 +100,7 @@ public final class NameCheck {
         return null;
     }
 
-    /// Begins with Patroni's words.
+    /// The message starts with the same words as Patroni's.
     public static String taken(MemberName name, String apiUrl) {
         return "Can't start; there is already a node named '%s' running at %s; give this one another name (key 'name')"
                 .formatted(name, apiUrl);

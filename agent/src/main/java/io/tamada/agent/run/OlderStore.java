@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A section `etcd` may be that of a Patroni whose cluster lives behind etcd's older API. By the
-/// newer one this member would find no cluster, and begin one beside it.
+/// Checks for a cluster in etcd's v2 API. A section named `etcd` may come from a Patroni cluster
+/// that uses that API. Through the v3 API, this member would find no cluster and would bootstrap a
+/// second one.
 public final class OlderStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(OlderStore.class);
@@ -26,9 +27,9 @@ public final class OlderStore {
 
     private OlderStore() {}
 
-    /// Waits until etcd has answered, unless this member has already lived by the newer API.
+    /// Waits until etcd responds, unless this member has already run with the v3 API.
     ///
-    /// @return null when the agent may start.
+    /// @return null if the agent may start; otherwise the error message.
     public static @Nullable String whyNotHere(AgentSettings settings) {
         if (!settings.etcd3().byOlderName()
                 || ClusterRecordFile.stored(

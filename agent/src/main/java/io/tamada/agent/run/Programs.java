@@ -6,15 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Where the PostgreSQL programs are.
+/// Locates PostgreSQL's binary directory.
 public final class Programs {
 
     private static final Path PACKAGED = Path.of("/usr/lib/postgresql");
 
     private Programs() {}
 
-    /// The directory that the settings name, else the first of PATH that has a `postgres`, else
-    /// the newest of those that packages install. Null when there is none.
+    /// Returns the configured directory. If none is configured, returns the first directory in PATH
+    /// that contains `postgres`, or else that of the newest packaged version. Returns null if no
+    /// `postgres` is found.
     public static @Nullable Path directory(@Nullable Path configured, @Nullable String path) {
         if (configured != null) {
             return hasPostgres(configured) ? configured : null;
@@ -33,8 +34,7 @@ public final class Programs {
         return Files.isExecutable(directory.resolve("postgres"));
     }
 
-    /// A link in a directory of PATH stands for one program; its companions are beside the real
-    /// one.
+    /// Resolves a symbolic link in PATH, because the other binaries are next to the link's target.
     private static Path realDirectory(Path directory) {
         try {
             Path parent = directory.resolve("postgres").toRealPath().getParent();

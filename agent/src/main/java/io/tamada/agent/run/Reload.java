@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// SIGHUP: reads the settings again and puts into force what can be changed in a running agent. A
-/// file with a mistake changes nothing.
+/// Reloads the configuration on SIGHUP and applies the settings that can change in a running agent.
+/// A file that contains an error changes nothing.
 public final class Reload {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
@@ -22,14 +22,14 @@ public final class Reload {
     private final Consumer<AgentSettings> accept;
     private AgentSettings current;
 
-    /// @param accept hears the new settings; takes over what it can.
+    /// @param accept receives the new settings and applies those that it can.
     public Reload(AgentSettings first, @Nullable Path configFile, Consumer<AgentSettings> accept) {
         this.current = first;
         this.configFile = configFile;
         this.accept = accept;
     }
 
-    /// Takes settings over that somebody else has read.
+    /// Applies settings that were read elsewhere.
     public synchronized void settled(AgentSettings next) {
         accept.accept(next);
         current = next;

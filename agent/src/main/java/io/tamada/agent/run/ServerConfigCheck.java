@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at a dynamic configuration before it is written. A setting that every agent would pass
-/// over for its default is a mistake, whatever else is asked for; and PostgreSQL's own program is
-/// asked about its parameters: one bad value would keep every server from its next start.
+/// Validates a dynamic configuration before it is written. A value that every agent would ignore in
+/// favour of the default is always an error. The `postgres` binary checks the server parameters,
+/// because one bad value would prevent every server from starting again.
 public final class ServerConfigCheck implements ConfigCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerConfigCheck.class);
 
-    /// What a server of another version may know is left out by this one, not refused.
+    /// An unknown parameter is skipped and not refused, because another server version may know it.
     private static final String UNKNOWN = "unrecognized configuration parameter";
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
@@ -35,16 +35,17 @@ public final class ServerConfigCheck implements ConfigCheck {
     private final Supplier<AgentSettings> settings;
     private final Server server;
 
-    /// The PostgreSQL that is asked.
+    /// The checks that the local PostgreSQL performs.
     public interface Server {
 
-        /// The parameters that it does not take, each with its reason.
+        /// Returns the parameters that the server rejects, each with the reason.
         SortedMap<String, String> refused(PostgresPart wanted);
 
-        /// What its data need and would not get, a sentence for each parameter.
+        /// Returns a message for each parameter that is lower than the server's data requires.
         List<String> tooLittle(PostgresPart wanted);
 
-        /// Why it would not start with the whole of it, a sentence for each reason.
+        /// Returns a message for each reason why the server would not start with this
+        /// configuration.
         List<String> whyNoStart(PostgresPart wanted);
     }
 
@@ -74,7 +75,7 @@ public final class ServerConfigCheck implements ConfigCheck {
         this.server = server;
     }
 
-    /// A change of something else, a pause, need not wait for the server's program.
+    /// Changes that do not affect PostgreSQL, such as a pause, skip the slow server checks.
     @Override
     public List<String> newMistakes(@Nullable String before, String after) {
         if (before == null) {
@@ -130,7 +131,7 @@ public final class ServerConfigCheck implements ConfigCheck {
         mistakes.addAll(server.tooLittle(wanted));
         List<String> reasons = new ArrayList<>(server.whyNoStart(wanted));
         if (!reasons.isEmpty()) {
-            // What only this member's file says is not held against the cluster.
+            // Problems that come only from this member's local file are not errors of the cluster.
             reasons.removeAll(server.whyNoStart(here(config, PostgresPart.DEFAULTS)));
             reasons.removeIf(reason -> refused.values().stream().anyMatch(reason::contains));
         }
@@ -138,7 +139,7 @@ public final class ServerConfigCheck implements ConfigCheck {
         return mistakes;
     }
 
-    /// The one setting of another cluster that goes into this one's postgresql.conf as it is.
+    /// Checks the only `standby_cluster` setting that is copied unchanged to `postgresql.conf`.
     private List<String> ofRemote(@Nullable RemoteSource remote) {
         String delay = remote == null ? null : remote.applyDelay();
         if (delay == null) {
@@ -156,7 +157,7 @@ public final class ServerConfigCheck implements ConfigCheck {
                                 + reason);
     }
 
-    /// With what this member's own file says.
+    /// Merges this member's local configuration into the dynamic configuration.
     private PostgresPart here(ClusterConfig config, PostgresPart dynamic) {
         return settings.get().postgresql().over(dynamic, config.remote());
     }
@@ -168,7 +169,7 @@ public final class ServerConfigCheck implements ConfigCheck {
                 .toList();
     }
 
-    /// Not refused: the lease arithmetic lowers the other two until they fit.
+    /// This is only a warning, because `loop_wait` and `retry_timeout` are reduced until they fit.
     private static void warnAboutTimes(ClusterConfig config) {
         long ttl = config.ttl().toSeconds();
         long wait = config.loopWait().toSeconds();

@@ -14,21 +14,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes sure that one data directory has one agent. A second one, whose copied configuration still
-/// names the first one's directory, would stop the first one's primary.
+/// Ensures that only one agent runs on a data directory. A second agent whose copied configuration
+/// still names that directory would stop the first agent's primary.
 public final class SoleAgent {
 
     private static final Logger LOG = LoggerFactory.getLogger(SoleAgent.class);
 
     private static final String FILE = "agent.lock";
 
-    /// For as long as this process lives; the kernel gives it back whatever ends it.
+    /// The lock is held for the lifetime of this process. The kernel releases it on any exit.
     @SuppressWarnings("unused")
     private static @Nullable FileLock held;
 
     private SoleAgent() {}
 
-    /// The agent that runs on a data directory, by the kernel's list of locks; null for none.
+    /// Finds the agent of a data directory in the kernel's list of locks. Returns null if none
+    /// runs.
     public static @Nullable ProcessHandle find(Path stateDirectory) throws IOException {
         Path file = stateDirectory.resolve(FILE);
         if (Files.notExists(file)) {
@@ -44,7 +45,7 @@ public final class SoleAgent {
                                 inode);
         List<Long> alike = new ArrayList<>();
         for (String line : Files.readAllLines(Path.of("/proc/locks"))) {
-            // 1: POSIX  ADVISORY  WRITE 4711 fe:00:131077 0 EOF
+            // Example line: 1: POSIX  ADVISORY  WRITE 4711 fe:00:131077 0 EOF
             String[] words = line.split(" +", -1);
             if (words[1].equals("POSIX") && words[5].endsWith(inode)) {
                 long pid = Long.parseLong(words[4]);
@@ -54,11 +55,12 @@ public final class SoleAgent {
                 alike.add(pid);
             }
         }
-        // Btrfs and overlays name another device there than they show for the file.
+        // On Btrfs and overlay file systems, the device in the list differs from that of the file.
         return alike.size() == 1 ? ProcessHandle.of(alike.getFirst()).orElse(null) : null;
     }
 
-    /// Null when this is the only agent, and when the disk does not let that be found out.
+    /// Acquires the lock. Returns an error message if another agent holds it, and null if none does
+    /// or if the file cannot be locked.
     public static synchronized @Nullable String whyNot(Path dataDirectory, Path stateDirectory) {
         Path file = stateDirectory.resolve(FILE);
         try {

@@ -8,16 +8,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// A file beside the data that says that `tamada restart-agent` answers health checks on the
-/// agent's port. It counts while that command holds its lock. The successor removes it once it
-/// answers.
+/// A marker file next to the data directory which shows that `tamada restart-agent` is answering
+/// health checks on the agent's port. It is valid while that command holds a lock on it. The new
+/// agent removes it once its own API is running.
 public record StandInMark(Path file) {
 
     public static StandInMark of(Path dataDirectory) {
         return new StandInMark(PostgresSettings.beside(dataDirectory).resolve("stand-in.lock"));
     }
 
-    /// @return what to close in the end; null when another process has the mark.
+    /// @return the channel that holds the lock until it is closed; null if another process holds
+    ///     it.
     public @Nullable FileChannel take() throws IOException {
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -28,7 +29,7 @@ public record StandInMark(Path file) {
         return channel;
     }
 
-    /// For other processes than the one that has taken it.
+    /// Only processes other than the lock's holder may call this.
     public boolean isTaken() {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             return channel.tryLock() == null;

@@ -28,7 +28,7 @@ record CancelPeers(int ownId, SortedMap<Integer, HostPort> addresses) {
         Map<MemberName, Integer> ids = ids(members, self);
         SortedMap<Integer, HostPort> next = new TreeMap<>(addresses);
         for (Member member : members) {
-            // The proxy_url of a Patroni is not a pooler of this cluster.
+            // The proxy_url of a Patroni member is not a pooler of this cluster.
             HostPort pooler =
                     member.isTamada() && member.proxyUrl() != null
                             ? HostPort.ofUrl(member.proxyUrl(), 0)

@@ -16,12 +16,13 @@ final class ConnectionBudget {
 
     private static final double SHARE = 0.9;
 
-    /// So many pools can start at the same moment without exceeding the budget.
+    /// This many pools can start at the same moment without exceeding the budget.
     private static final int STARTING_POOLS = 20;
 
     private static final int SMALLEST_STARTING_SIZE = 2;
 
-    /// A pool with waiting clients never has an idle connection. Only a lifetime shrinks it.
+    /// A pool with waiting clients never has an idle connection, so only `server_lifetime` can
+    /// shrink it.
     static final Duration SHRINKING_LIFETIME = Duration.ofSeconds(1);
 
     private ConnectionBudget() {}
@@ -41,7 +42,7 @@ final class ConnectionBudget {
         int safe = largestSize(pools, PoolUsage::clients, budget, configured);
         int needed = largest(pools, pool -> Math.max(pool.demand(), pool.connected()));
         // A burst of new clients must not fill the server before the next round. When the server
-        // refuses a login, PgBouncer turns away the clients of a pool that has no connection.
+        // refuses a login, PgBouncer rejects the clients of a pool that has no connection.
         int ramp =
                 Math.max(
                         Math.max(SMALLEST_STARTING_SIZE, budget / STARTING_POOLS),
@@ -55,7 +56,7 @@ final class ConnectionBudget {
         boolean shrinks =
                 pools.stream().anyMatch(pool -> pool.waiting() > 0 && pool.active() > fair);
 
-        // PgBouncer forwards no cancel request of a pool that has twice its size.
+        // PgBouncer forwards no cancel request for a pool that holds twice its size in connections.
         int forCancels = largest(pools, pool -> pool.cancels() > 0 ? pool.slots() / 2 + 1 : 0);
         int size = Math.min(total, settings.poolSize());
         return new PoolLimits(

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// PgBouncer's console over its Unix socket, where the user that it runs as needs no password. The
-/// JDBC driver cannot log in there.
+/// A client for PgBouncer's admin console. It connects through the Unix socket, where the user that
+/// runs PgBouncer needs no password. The JDBC driver cannot log in to the console.
 final class Console {
 
     private static final int PROTOCOL = 3 << 16;
@@ -24,15 +24,16 @@ final class Console {
 
     private final Path socket;
 
-    /// Stays open between questions, because PgBouncer before 1.20 logs each console login.
+    /// The session stays open between queries, because PgBouncer before 1.20 logs each console
+    /// login.
     private @Nullable Session session;
 
     Console(Path socket) {
         this.socket = socket;
     }
 
-    /// @return the rows, by the names of their columns; NULL is empty.
-    /// @throws IOException also with an error of PgBouncer.
+    /// @return the rows, keyed by column name; NULL becomes an empty string.
+    /// @throws IOException if the connection fails or PgBouncer returns an error.
     synchronized List<Map<String, String>> ask(String command) throws IOException {
         try {
             if (session != null && session.hasEnded()) {
@@ -48,8 +49,9 @@ final class Console {
         }
     }
 
-    /// Awaits no answer: that of PAUSE may never come, and its refusal, or that of RESUME, only
-    /// says that there is nothing to do. The command therefore gets a connection of its own.
+    /// Sends a command on a separate connection and does not wait for the response. The response to
+    /// PAUSE may never arrive, and an error from PAUSE or RESUME only means that there was nothing
+    /// to do.
     void tell(String command) throws IOException {
         try (Session single = Session.open(socket)) {
             single.send(command);
@@ -58,7 +60,7 @@ final class Console {
         }
     }
 
-    /// The next question opens a new connection.
+    /// Closes the session. The next query opens a new one.
     synchronized void close() {
         if (session != null) {
             session.close();
@@ -123,7 +125,7 @@ final class Console {
         public void close() {
             try (channel;
                     selector) {
-                // Closes both.
+                // The try-with-resources statement closes both.
             } catch (IOException broken) {
                 // The descriptors are released in any case.
             }
@@ -161,7 +163,7 @@ final class Console {
         }
     }
 
-    /// A zero ends it, and 18 bytes about the column's type follow.
+    /// A zero byte terminates the name, and 18 bytes that describe the column's type follow.
     private static String columnName(ByteBuffer body) {
         int end = body.position();
         while (body.get(end) != 0) {

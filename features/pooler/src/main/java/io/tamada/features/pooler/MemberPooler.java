@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One pooler of a member, as its agent tells it.
+/// One pooler of a member, as its agent reports it.
 ///
-/// @param status null where the agent does not answer, or runs no poolers: a Patroni, an older
-///     Tamada.
+/// @param status null if the agent does not respond or does not support poolers, as with Patroni
+///     and older Tamada releases.
 record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus status) {
 
     static List<MemberPooler> ask(MemberApi api, List<Member> members) {

@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One PgBouncer process: its files, and the commands that it is given.
+/// Manages one PgBouncer process: writes its files and sends commands to it.
 final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     private static final Duration LOGINS_END = Duration.ofMillis(500);
@@ -56,7 +56,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         this.companion = new Supervisor(this, directory.resolve("pgbouncer.log"));
     }
 
-    /// Takes up the process of an earlier agent, which may have left it paused.
+    /// Adopts the process of an earlier agent and resumes it, in case it was left paused.
     void adopt() throws IOException {
         companion.start();
         SupervisedProcess process = companion.process();
@@ -120,7 +120,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
                             ini,
                             next.ini(Objects.requireNonNull(directory.getParent()), port, route));
         } catch (IOException failure) {
-            // It would keep its clients waiting for a former server, or apply former rules.
+            // PgBouncer would otherwise keep routing to a former server or apply outdated rules.
             companion.stop();
             throw new IOException(
                     "PgBouncer is stopped, because its configuration cannot be written: "
@@ -136,12 +136,12 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
             return;
         }
         boolean paused = expiry != null && System.nanoTime() - expiryNanos < 0;
-        // Every moment counts after a death: the clients that come meanwhile fail.
+        // After a server failure, pause first, because clients that arrive until then get errors.
         if (!paused && !serverLives) {
             console.tell("PAUSE");
         }
         expiryNanos = System.nanoTime() + limit.toNanos();
-        // SIGHUP takes back what was SET, and SIGUSR2 resumes.
+        // SIGHUP reverts the values that were changed with SET, and SIGUSR2 resumes.
         expireBy(LaterSignal.arm(process.pid(), "HUP USR2", limit));
         limits = limits.withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
         try {
@@ -241,9 +241,9 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         expiry = next;
     }
 
-    /// PgBouncer takes a login that a pause or a reload breaks off for a failed one, and turns
-    /// clients away until the next succeeds.
-    /// So pools that have a connection begin no further one.
+    /// PgBouncer treats a login that a pause or a reload interrupts as failed, and rejects clients
+    /// until the next login succeeds. This method therefore keeps pools that have a connection from
+    /// opening more, and waits for the logins in progress.
     private void finishLogins() throws IOException {
         set("default_pool_size", "1");
         var _ = awaitNoServer(server -> "new".equals(server.get("state")), LOGINS_END);
@@ -289,7 +289,8 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         }
     }
 
-    /// Without the console's own rows; none while it does not run.
+    /// Runs a SHOW command and omits the console's own rows. The result is empty while PgBouncer is
+    /// not running.
     List<Map<String, String>> show(String what) throws IOException {
         return companion.isRunning()
                 ? console.ask("SHOW " + what).stream()
@@ -319,7 +320,8 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         return ini.toString();
     }
 
-    /// PgBouncer would make do with those of its addresses that are free.
+    /// Checks every listen address first, because PgBouncer would start with only those that are
+    /// free.
     @Override
     public @Nullable List<String> prepare() throws IOException {
         if (config == null) {
@@ -346,7 +348,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         return null;
     }
 
-    /// From 1.23 on SIGTERM waits until all clients have left.
+    /// Uses SHUTDOWN, because from release 1.23 SIGTERM waits until all clients have disconnected.
     @Override
     public void beforeStop(SupervisedProcess running) {
         try {
@@ -354,7 +356,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
             var _ = drainsWithin(Duration.ofSeconds(1));
             var _ = console.ask("SHUTDOWN");
         } catch (IOException ended) {
-            // It does not answer SHUTDOWN; signals follow in any case.
+            // PgBouncer does not respond to SHUTDOWN. Signals follow in any case.
         }
     }
 }

@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The program that is installed, and what its release can do.
+/// The installed PgBouncer binary and the capabilities of its release.
 ///
-/// @param number 124 for 1.24.
+/// @param number the release as a number, such as 124 for 1.24.
 public record PgBouncerRelease(Path program, int number) {
 
     private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d+)\\.(\\d+)");
 
-    /// @param named null for the one in PATH or `/usr/sbin`.
+    /// @param named the configured binary; null to search PATH and `/usr/sbin`.
     public static PgBouncerRelease find(@Nullable String named) throws IOException {
         Path program =
                 named != null

@@ -144,8 +144,8 @@ final class PlannedPause {
         }
 
         private String tell() {
-            // A member that is silent, or slow with its first command, must not make the pause
-            // longer.
+            // An unreachable member, or one that is slow on its first command, must not extend the
+            // pause.
             Map<Member, JsonNode> reports =
                     peers.ask(members, step("check"), ANSWERS_WITHIN.multipliedBy(2));
             List<Member> there = List.copyOf(reports.keySet());

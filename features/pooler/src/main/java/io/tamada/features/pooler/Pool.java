@@ -19,26 +19,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one PgBouncer pointed at the right server, and paused while that one takes no clients.
+/// Keeps one PgBouncer routed to the right server, and paused while that server accepts no clients.
 ///
-/// A planned pause only begins this early. Nobody has to end it: the stop of the server turns it
-/// into the pause of any outage, which lasts until a server has let the agent in.
+/// A planned pause only starts the pause earlier, and needs no request to end it. When the server
+/// stops, it becomes an ordinary outage pause, which lasts until the agent can log in to a server.
 final class Pool {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
 
-    /// Beside the budget: from the end of the last transaction to the stop of the server.
+    /// The time allowed, in addition to the pause budget, from the end of the last transaction
+    /// until the server stops.
     private static final Duration UNTIL_STOP = Duration.ofSeconds(3);
 
-    /// Beside the ttl. After that clients get errors.
+    /// How long clients wait during an outage in addition to the ttl. After that they get errors.
     static final Duration OUTAGE = Duration.ofSeconds(20);
 
-    /// Readers do not follow every standby that connects anew.
+    /// Readers stay on their server for this time, so that they do not move whenever a standby
+    /// reconnects.
     private static final Duration READERS_STAY = Duration.ofSeconds(10);
 
     private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(2);
 
-    /// A pause that has ended.
+    /// The duration of a completed pause and the number of clients that waited.
     record Waited(Duration time, long clients) {
         static final Waited NOT = new Waited(Duration.ZERO, 0);
     }
@@ -92,7 +94,7 @@ final class Pool {
         return bouncer;
     }
 
-    /// One step towards what the cluster is now.
+    /// Takes one step to reconcile the pooler with the current state of the cluster.
     synchronized void follow(ClusterView view, Duration ttl, PoolerConfig config)
             throws IOException {
         boolean ended = watch != null && watch.hasEnded();
@@ -104,7 +106,7 @@ final class Pool {
                         ? PoolTarget.of(access, view, self, Set.of())
                         : forReaders(view, ended);
         if (next != null && !next.equals(target)) {
-            // Readers may finish what they do on a server that is still there.
+            // Readers may finish their transactions on a server that is still a member.
             if (!bouncer.pointsAt(next.server())
                     && (access == PoolerAccess.READ_WRITE || isGone(view))) {
                 dropDue = true;
@@ -237,7 +239,7 @@ final class Pool {
         }
     }
 
-    /// @return whether it points at the server that is to stop, and has paused.
+    /// @return true if this pooler routes to the server that is about to stop, and has paused.
     synchronized boolean pauseFor(String member, Duration budget) throws IOException {
         waited = Waited.NOT;
         if (target == null || !target.member().value().equals(member)) {
@@ -247,12 +249,12 @@ final class Pool {
         return true;
     }
 
-    /// The stop is called off.
+    /// Cancels the planned pause for the member's server, because the stop was cancelled.
     synchronized void callOff(String member) {
         planned &= target != null && !target.member().value().equals(member);
     }
 
-    /// Null when it is still paused at the end of this time.
+    /// Waits for the pause to end. Returns null if the pooler is still paused after the timeout.
     synchronized @Nullable Waited awaitResume(Duration time) throws InterruptedException {
         Monotonic end = clock.now().plus(time);
         while (pausedAt != null && clock.now().isBefore(end)) {

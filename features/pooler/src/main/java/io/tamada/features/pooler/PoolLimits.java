@@ -25,7 +25,7 @@ record PoolLimits(
         return new PoolLimits(size, reserve, idleTimeout, lifetime, timeout);
     }
 
-    /// The values by PgBouncer's names.
+    /// Returns the values keyed by PgBouncer's setting names.
     Map<String, String> settings() {
         return new TreeMap<>(
                 Map.of(

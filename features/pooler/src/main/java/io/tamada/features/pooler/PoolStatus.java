@@ -42,7 +42,7 @@ public record PoolStatus(
     public static final String ACTIVE = "pools_client_active";
     public static final String WAITING = "pools_client_waiting";
 
-    /// By the names of PgBouncer's columns.
+    /// Maps PgBouncer's column names to metric names.
     private static final Map<String, String> FIGURES =
             Map.of(
                     "cl_active",
@@ -83,7 +83,8 @@ public record PoolStatus(
         }
     }
 
-    /// PgBouncer lists every name that a client has tried; only databases that have served count.
+    /// PgBouncer lists every database name that a client has tried, so only those that have served
+    /// a query are included.
     static Map<String, Map<String, Long>> figures(
             List<Map<String, String>> stats, List<Map<String, String>> pools) {
         Map<String, Map<String, Long>> databases = new TreeMap<>();
@@ -112,7 +113,7 @@ public record PoolStatus(
         return databases.values().stream().mapToLong(sums -> sums.getOrDefault(figure, 0L)).sum();
     }
 
-    /// Those that are served, and those that wait.
+    /// Returns the number of active and waiting clients.
     public long clients() {
         return sum(ACTIVE) + sum(WAITING);
     }

@@ -10,16 +10,16 @@ import java.util.Comparator;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The server that a pooler points at.
+/// The server that a pooler routes to.
 ///
-/// @param primary whether it has to be a primary.
+/// @param primary whether the server must be a primary.
 record PoolTarget(MemberName member, Upstream server, boolean primary) {
 
-    /// Writers go to the leader. Readers go to this node's own standby, or else to another, or else
-    /// to the leader.
+    /// Chooses the target. Writers go to the leader. Readers go to this node's own standby, or else
+    /// to another standby, or else to the leader.
     ///
-    /// @param shunned members that take no readers just now, whatever they have published.
-    /// @return null when there is nobody.
+    /// @param shunned members that must not get readers now, whatever state they have published.
+    /// @return null if no member qualifies.
     static @Nullable PoolTarget of(
             PoolerAccess access, ClusterView view, MemberName self, Set<MemberName> shunned) {
         Member leader = view.leaderMember();

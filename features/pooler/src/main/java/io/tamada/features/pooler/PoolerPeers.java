@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /// Sends `POST /pooler` to members, all at once.
 record PoolerPeers(WebQuestions web, Supplier<RestSettings> rest) {
 
-    /// @return the answers of those that have done it.
+    /// @return the responses of the members that have completed the step.
     Map<Member, JsonNode> ask(List<Member> members, ObjectNode request, Duration patience) {
         var login = rest.get().login();
         List<WebQuestions.Outcome> said =

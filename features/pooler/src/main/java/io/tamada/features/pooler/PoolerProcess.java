@@ -18,13 +18,14 @@ interface PoolerProcess {
 
     boolean pointsAt(Upstream server) throws IOException;
 
-    /// Starts it, or reloads it if its files have changed. If the files cannot be written, it is
-    /// stopped, so that clients move on to another node.
+    /// Starts PgBouncer, or reloads it if its files have changed. If the files cannot be written,
+    /// PgBouncer is stopped, so that clients move on to another node.
     void configure(PoolerConfig config, PoolRoute route) throws IOException;
 
-    /// New transactions wait, for this time at most, whatever becomes of the agent.
+    /// Makes new transactions wait for at most `limit`. The pause ends then even if the agent has
+    /// hung or died.
     ///
-    /// @param serverLives whether logins that are under way can still succeed.
+    /// @param serverLives whether logins that are in progress can still succeed.
     void pause(Duration limit, boolean serverLives) throws IOException;
 
     boolean isPaused();
@@ -34,11 +35,11 @@ interface PoolerProcess {
     /// Returns whether all transactions have ended in time.
     boolean drainsWithin(Duration time) throws IOException;
 
-    /// Ends the transactions that still wait for a former server, because a dead machine closes no
-    /// connection. The process must not be paused.
+    /// Aborts the transactions that still wait for a former server, because a failed machine does
+    /// not close its connections. The process must not be paused.
     void dropFormerServer() throws IOException;
 
-    /// Empty while it does not run.
+    /// Returns the pools, or an empty list while PgBouncer is not running.
     List<PoolUsage> pools() throws IOException;
 
     /// The limits stay in effect across reloads. The call has no effect during a pause.

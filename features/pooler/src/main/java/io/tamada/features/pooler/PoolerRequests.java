@@ -82,7 +82,7 @@ final class PoolerRequests {
                                     .drainsWithin(Duration.ofNanos(endNanos - System.nanoTime()));
                 }
             } catch (IOException failure) {
-                // A pooler that is out of order is no reason to keep a leader.
+                // A broken pooler must not block a switchover.
                 LOG.warn("a pooler cannot be paused: {}", failure.getMessage());
             }
         }
@@ -120,7 +120,8 @@ final class PoolerRequests {
                                         .put("within_ms", within.toMillis()),
                                 Pool.OUTAGE.plusSeconds(2))
                         .get(stopped);
-        // Patroni's answers call themselves HTML, and clients choose their own names.
+        // Patroni-compatible responses are declared as HTML, and the text contains names that
+        // clients choose, so markup characters are replaced.
         return said == null
                 ? ""
                 : ("\n" + said.path("story").asText().replaceAll("[<>&\\p{Cntrl}]", "?"))

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out what the poolers are to be configured with, and on the leader provides their role. It
-/// asks the local server, so it has a thread of its own: poolers go on while that one hangs or is
-/// down.
+/// Determines the configuration of the poolers and, on the leader, creates their role. It queries
+/// the local server on its own thread, so that the poolers keep working while that server is hung
+/// or down.
 final class PoolerSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
@@ -82,7 +82,7 @@ final class PoolerSetup {
         return new Postgres(server, new HbaReader(), new PoolerRole(server));
     }
 
-    /// Null until it has succeeded once; [#trouble] says why.
+    /// Returns null until the setup has succeeded once; [#trouble] gives the reason.
     @Nullable PoolerConfig config() {
         return config;
     }
@@ -168,8 +168,9 @@ final class PoolerSetup {
                                 serverAuthority == null ? null : Path.of(serverAuthority))));
     }
 
-    /// Every node arrives at the same password, and whoever knows that of replication can read all
-    /// the others anyway. The pooler checks the server's certificate as replication does.
+    /// Derives the pooler's password from the replication password, so that all nodes get the same
+    /// one. Anyone who knows the replication password can read all other passwords anyway. The
+    /// pooler verifies the server's certificate in the same way as replication does.
     private PostgresSettings.Role login() throws IOException {
         PostgresSettings.Role replication = postgres.roles().replication();
         if (replication.password() == null || replication.password().isEmpty()) {
