@@ -11,15 +11,12 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /// A command about a cluster: failures are sentences on standard error, never a stack trace.
 public abstract class OperatorCommand implements Callable<Integer> {
 
     public static final String STANDARD_INPUT = "-";
-
-    @ParentCommand private @Nullable RootCommand root;
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -35,7 +32,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
         if (spec != null) {
             OperatorLog.to(spec.commandLine().getErr());
         }
-        StoreOptions store = root == null ? place() : place().or(root.options);
+        StoreOptions store = inheritedOptions();
         try {
             run(store);
             return CommandLine.ExitCode.OK;
@@ -49,6 +46,21 @@ public abstract class OperatorCommand implements Callable<Integer> {
             }
             return failure.code;
         }
+    }
+
+    /// An option that precedes the command's name applies unless the command has its own.
+    private StoreOptions inheritedOptions() {
+        StoreOptions options = place();
+        for (CommandSpec outer = spec == null ? null : spec.parent();
+                outer != null;
+                outer = outer.parent()) {
+            if (outer.userObject() instanceof RootCommand root) {
+                options = options.or(root.options);
+            } else if (outer.userObject() instanceof OperatorCommand group) {
+                options = options.or(group.place());
+            }
+        }
+        return options;
     }
 
     public void warn(String text) {

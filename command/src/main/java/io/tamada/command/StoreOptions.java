@@ -238,7 +238,8 @@ public final class StoreOptions {
         }
     }
 
-    private static EtcdConnection open(StoreSettings settings) throws Failure {
+    /// Opens a connection to etcd, which the caller has to close.
+    public static EtcdConnection open(StoreSettings settings) throws Failure {
         try {
             return EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()));
         } catch (IllegalArgumentException wrong) {
