@@ -66,11 +66,16 @@ public final class WebQuestions {
             @Nullable String authorization,
             String body,
             Duration timeout) {
+        return send(members, new PeerRequest("POST", path, authorization, body), timeout);
+    }
+
+    /// Sends one request to all these members, and returns one outcome for each, in their order.
+    public List<Outcome> send(List<Member> members, PeerRequest request, Duration timeout) {
         return round.ask(
                 members.stream()
                         .map(member -> new PeerRound.Target(member.name().value(), member.apiUrl()))
                         .toList(),
-                new PeerRequest("POST", path, authorization, body),
+                request,
                 timeout,
                 READING);
     }
