@@ -10,4 +10,14 @@
   </parent>
   <artifactId>tamada-operations</artifactId>
   <name>Tamada :: operations</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-dcs</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

@@ -1,0 +1,95 @@
+package io.tamada.features.operations;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Status;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.command.OperationDocument.OperationList;
+import io.tamada.features.operations.store.OperationStoreException;
+import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.rest.api.AccessLevel;
+import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.api.Caller;
+import io.tamada.rest.api.ProblemException;
+import io.tamada.rest.api.RequiresAccess;
+import org.jspecify.annotations.Nullable;
+
+/// Lists, starts and cancels durable operations.
+@Controller(OperationDocument.PATH)
+@RequiresAccess(AccessLevel.AUTHENTICATED)
+final class OperationController {
+
+    /// @param kind the kind of operation, such as `rolling-restart`.
+    /// @param parameters a JSON object whose fields the kind defines.
+    record StartOperationRequest(String kind, @Nullable JsonNode parameters) {}
+
+    private interface StoreCall<T> {
+        T call(OperationsFeature feature) throws OperationStoreException;
+    }
+
+    private final RunningFeatures features;
+
+    OperationController(RunningFeatures features) {
+        this.features = features;
+    }
+
+    /// Lists the active operations and the most recent finished ones.
+    @Get
+    @RequiresAccess(AccessLevel.PUBLIC)
+    OperationList listOperations() {
+        return withStore(feature -> OperationList.of(feature.store().list()));
+    }
+
+    /// Shows one operation.
+    @Get("/{id}")
+    @RequiresAccess(AccessLevel.PUBLIC)
+    OperationDocument showOperation(String id) {
+        return withStore(feature -> OperationDocument.of(existing(feature.store().find(id))));
+    }
+
+    /// Starts an operation, and responds without waiting for it.
+    @Post
+    @Status(HttpStatus.ACCEPTED)
+    OperationDocument startOperation(Caller caller, @Body StartOperationRequest request) {
+        JsonNode parameters =
+                request.parameters() == null || request.parameters().isNull()
+                        ? ApiJson.MAPPER.createObjectNode()
+                        : request.parameters();
+        return withStore(
+                feature -> feature.startOperation(request.kind(), parameters, caller.actor()));
+    }
+
+    /// Cancels an operation, and responds without waiting until its steps are undone.
+    @Post("/{id}/cancel")
+    @Status(HttpStatus.ACCEPTED)
+    OperationDocument cancelOperation(Caller caller, String id) {
+        StoredOperation stored =
+                withStore(feature -> existing(feature.store().cancel(id, caller.actor())));
+        if (!stored.operation().isCancellationAccepted()) {
+            throw new ProblemException(
+                    409, "operation_not_cancellable", stored.operation().cancellationRefusal());
+        }
+        return OperationDocument.of(stored);
+    }
+
+    private static StoredOperation existing(@Nullable StoredOperation stored) {
+        if (stored == null) {
+            throw new ProblemException(
+                    404, "operation_not_found", "There is no operation with this ID.");
+        }
+        return stored;
+    }
+
+    private <T> T withStore(StoreCall<T> call) {
+        try {
+            return call.call(features.get(OperationsFeature.class));
+        } catch (OperationStoreException failure) {
+            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+        }
+    }
+}

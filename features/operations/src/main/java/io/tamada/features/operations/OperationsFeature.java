@@ -1,0 +1,176 @@
+package io.tamada.features.operations;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.operations.command.OperationDocument;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.runner.OperationDispatcher;
+import io.tamada.features.operations.store.OperationStore;
+import io.tamada.features.operations.store.OperationStoreException;
+import io.tamada.rest.api.ProblemException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the durable operations of the cluster in this agent, and gives the REST API and other
+/// features access to them.
+public final class OperationsFeature implements Feature {
+
+    private record Connected(OperationStore store, OperationDispatcher dispatcher) {}
+
+    private final FeatureContext context;
+    private final Map<OperationState, AtomicLong> finished =
+            Map.of(
+                    OperationState.SUCCEEDED, new AtomicLong(),
+                    OperationState.FAILED, new AtomicLong(),
+                    OperationState.CANCELLED, new AtomicLong());
+
+    private volatile @Nullable Connected connected;
+    private @Nullable Map<String, OperationKind> kinds;
+
+    OperationsFeature(FeatureContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void start() {
+        context.onEtcdConnected(this::connect);
+    }
+
+    private void connect(EtcdConnection etcd) {
+        var keys = new ClusterKeys(context.settings().namespace(), context.settings().scope());
+        var store = new OperationStore(etcd.kv(), keys, InstantSource.system());
+        var dispatcher =
+                new OperationDispatcher(
+                        store,
+                        name -> kinds().get(name),
+                        context.settings().name().value(),
+                        context.clock(),
+                        context.threads(),
+                        OperationDispatcher.LEASE_TTL,
+                        state -> Objects.requireNonNull(finished.get(state)).incrementAndGet());
+        connected = new Connected(store, dispatcher);
+        context.onKeyChange(keys.activeOperations, dispatcher::wake);
+        dispatcher.wake();
+    }
+
+    private synchronized Map<String, OperationKind> kinds() {
+        if (kinds == null) {
+            kinds =
+                    ServiceLoader.load(OperationKindSource.class).stream()
+                            .flatMap(source -> source.get().kinds(context).stream())
+                            .collect(Collectors.toMap(OperationKind::name, kind -> kind));
+        }
+        return kinds;
+    }
+
+    /// @throws ProblemException if the agent is not connected to etcd yet.
+    public OperationStore store() {
+        Connected now = connected;
+        if (now == null) {
+            throw ProblemException.unavailable("The agent is not connected to etcd yet.");
+        }
+        return now.store();
+    }
+
+    /// Plans an operation and stores it. Any agent may then run it.
+    ///
+    /// @throws ProblemException if the operation is refused.
+    public OperationDocument startOperation(String kindName, JsonNode parameters, String actor)
+            throws OperationStoreException {
+        OperationStore store = store();
+        OperationKind kind = kinds().get(kindName);
+        if (kind == null) {
+            throw ProblemException.invalidRequest(
+                    "kind: expected one of " + String.join(", ", new TreeSet<>(kinds().keySet())));
+        }
+        if (!parameters.isObject()) {
+            throw ProblemException.invalidRequest("parameters: expected a JSON object");
+        }
+        ClusterView view = new AgentClusterAccess(context).view();
+        if (view == null) {
+            throw ProblemException.unavailable("etcd does not answer.");
+        }
+        PlanResult.Planned plan =
+                switch (kind.plan(parameters, view)) {
+                    case PlanResult.Planned planned -> planned;
+                    case PlanResult.InvalidParameters(String message) ->
+                            throw ProblemException.invalidRequest(message);
+                    case PlanResult.NotPossible(String message) ->
+                            throw new ProblemException(409, "operation_not_possible", message);
+                    case PlanResult.NothingToDo(String message) ->
+                            throw new ProblemException(409, "nothing_to_do", message);
+                };
+        DurableOperation operation =
+                DurableOperation.planned(
+                        OperationStore.newId(),
+                        kindName,
+                        actor,
+                        parameters,
+                        plan.steps(),
+                        Instant.now());
+        return switch (store.start(operation, plan.locks())) {
+            case OperationStore.StartResult.Created() ->
+                    OperationDocument.of(operation, null, plan.warnings());
+            case OperationStore.StartResult.Conflict(String message) ->
+                    throw new ProblemException(409, "operation_conflict", message);
+            case OperationStore.StartResult.TooLarge(String message) ->
+                    throw new ProblemException(413, "request_too_large", message);
+        };
+    }
+
+    @Override
+    public void bindMetrics(MeterRegistry registry) {
+        Gauge.builder(
+                        "tamada.durable.operations.active",
+                        () -> measure(OperationDispatcher::activeCount))
+                .description("Number of durable operations that are active in the cluster.")
+                .register(registry);
+        Gauge.builder(
+                        "tamada.durable.operations.stuck",
+                        () -> measure(OperationDispatcher::stuckCount))
+                .description(
+                        "Number of operations run by this agent whose current step keeps failing.")
+                .register(registry);
+        finished.forEach(
+                (state, count) ->
+                        FunctionCounter.builder(
+                                        "tamada.durable.operations.finished",
+                                        count,
+                                        AtomicLong::get)
+                                .description(
+                                        "Number of durable operations that this agent has finished, by final state.")
+                                .tag("state", state.label())
+                                .register(registry));
+    }
+
+    private Number measure(Function<OperationDispatcher, Number> value) {
+        Connected now = connected;
+        return now == null ? 0 : value.apply(now.dispatcher());
+    }
+
+    @Override
+    public void close(CloseReason reason) throws InterruptedException {
+        Connected now = connected;
+        if (now != null) {
+            now.dispatcher().close();
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.tamada.features.operations.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.Operator;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.config.StoreSettings;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.runner.OperationDispatcher;
+import io.tamada.features.operations.store.OperationStore;
+import io.tamada.features.operations.store.OperationStoreException;
+import io.tamada.features.operations.store.StoredOperation;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Starts and follows durable operations for a command.
+///
+/// The client talks to etcd and to no agent. It therefore survives the death of any agent, and
+/// works in a cluster whose REST API has no authentication.
+public final class OperationClient implements AutoCloseable {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration CLAIM_TIMEOUT = OperationDispatcher.LEASE_TTL.multipliedBy(2);
+    private static final Duration ETCD_OUTAGE_TIMEOUT = Duration.ofMinutes(2);
+
+    /// A request to the store.
+    interface StoreRequest<T extends @Nullable Object> {
+        T send(OperationStore store) throws OperationStoreException;
+    }
+
+    private final EtcdConnection etcd;
+    private final OperationStore store;
+    private final Consumer<String> out;
+
+    /// @param out receives the progress, in whole lines.
+    public OperationClient(StoreSettings settings, String scope, Consumer<String> out)
+            throws Failure {
+        this.etcd = StoreOptions.open(settings);
+        this.store =
+                new OperationStore(
+                        etcd.kv(),
+                        new ClusterKeys(settings.namespace(), scope),
+                        InstantSource.system());
+        this.out = out;
+    }
+
+    /// Prints the steps and warnings of a plan, and returns it. Returns null after it has printed
+    /// that there is nothing to do.
+    ///
+    /// @throws Failure if the request was refused.
+    public PlanResult.@Nullable Planned present(PlanResult result) throws Failure {
+        return switch (result) {
+            case PlanResult.Planned planned -> {
+                out.accept(OperationText.plan(planned));
+                yield planned;
+            }
+            case PlanResult.InvalidParameters(String message) ->
+                    throw new Failure(ExitCodes.BAD_CONFIGURATION, message);
+            case PlanResult.NotPossible(String message) -> throw new Failure(1, message);
+            case PlanResult.NothingToDo(String message) -> {
+                out.accept(message + "\n");
+                yield null;
+            }
+        };
+    }
+
+    /// Starts the operation and, unless `--no-wait` was given, shows its progress until it
+    /// finishes.
+    ///
+    /// @throws Failure if the operation is refused, or does not succeed.
+    public void run(String kind, JsonNode parameters, PlanResult.Planned plan, NoWaitOption noWait)
+            throws Failure {
+        String id = OperationStore.newId();
+        DurableOperation operation =
+                DurableOperation.planned(
+                        id, kind, Operator.name(), parameters, plan.steps(), Instant.now());
+        switch (start(operation, plan)) {
+            case OperationStore.StartResult.Created() -> awaitRunner(operation);
+            case OperationStore.StartResult.Conflict(String message) ->
+                    throw new Failure(1, message + " See tamada operation list.");
+            case OperationStore.StartResult.TooLarge(String message) ->
+                    throw new Failure(ExitCodes.BAD_CONFIGURATION, message);
+        }
+        out.accept("Started operation %s (%s).\n".formatted(id, kind));
+        if (noWait.waits()) {
+            out.accept(
+                    "It continues if you interrupt this command. To stop it, run: tamada operation cancel %s\n"
+                            .formatted(id));
+            requireState(follow(id, null), OperationState.SUCCEEDED);
+        }
+    }
+
+    private OperationStore.StartResult start(DurableOperation operation, PlanResult.Planned plan)
+            throws Failure {
+        try {
+            return store.start(operation, plan.locks());
+        } catch (OperationStoreException failure) {
+            throw failure.isRejected()
+                    ? new Failure(1, String.valueOf(failure.getMessage()))
+                    : Failure.ofStore(
+                            "%s. Operation %s may have started; see tamada operation list."
+                                    .formatted(failure.getMessage(), operation.id()));
+        }
+    }
+
+    /// An operation that no agent takes is withdrawn. Otherwise it would begin unexpectedly when
+    /// the first agent is upgraded or started.
+    private void awaitRunner(DurableOperation planned) throws Failure {
+        Predicate<StoredOperation> taken =
+                stored ->
+                        stored.runner() != null
+                                || !stored.operation().steps().equals(planned.steps())
+                                || !stored.isActive();
+        if (!taken.test(poll(planned.id(), CLAIM_TIMEOUT, taken))) {
+            var _ = request(operations -> operations.cancel(planned.id(), planned.actor()));
+            throw new Failure(
+                    1,
+                    "No agent has taken over operation %s within %d s, so it was cancelled. At least one member must run a release of Tamada that supports %s, with access to its etcd keys."
+                            .formatted(planned.id(), CLAIM_TIMEOUT.toSeconds(), planned.kind()));
+        }
+    }
+
+    /// Shows the progress until the operation has finished or the timeout has expired.
+    ///
+    /// @param timeout null to wait without a limit.
+    StoredOperation follow(String id, @Nullable Duration timeout) throws Failure {
+        ProgressPrinter progress = new ProgressPrinter(out);
+        return poll(
+                id,
+                timeout,
+                stored -> {
+                    progress.print(stored);
+                    return !stored.isActive();
+                });
+    }
+
+    /// Prints the result if the operation has ended in this state, and fails otherwise.
+    void requireState(StoredOperation stored, OperationState expected) throws Failure {
+        DurableOperation operation = stored.operation();
+        if (stored.isActive()) {
+            throw new Failure(
+                    1,
+                    "Operation %s has not finished within the timeout, and continues."
+                            .formatted(stored.id()));
+        }
+        String outcome =
+                switch (operation.state()) {
+                    case SUCCEEDED -> "has succeeded";
+                    case FAILED -> "has failed";
+                    case CANCELLED -> "was cancelled";
+                    default -> "has ended in a state that this release of Tamada does not know";
+                };
+        String message =
+                "Operation %s %s. %s".formatted(stored.id(), outcome, operation.result()).strip();
+        if (operation.state() != expected) {
+            throw new Failure(1, message);
+        }
+        out.accept(message + "\n");
+    }
+
+    /// Reads the operation until the condition holds or the timeout has expired. An outage of etcd,
+    /// such as an election after the loss of a node, does not end the wait at once.
+    private StoredOperation poll(
+            String id, @Nullable Duration timeout, Predicate<StoredOperation> until)
+            throws Failure {
+        long begun = System.nanoTime();
+        long answered = begun;
+        StoredOperation stored = null;
+        while (true) {
+            try {
+                stored = existing(id, store.find(id));
+                answered = System.nanoTime();
+                if (until.test(stored)) {
+                    return stored;
+                }
+            } catch (OperationStoreException failure) {
+                if (failure.isRejected()
+                        || hasPassed(ETCD_OUTAGE_TIMEOUT, answered)
+                        || (stored == null && hasPassed(timeout, begun))) {
+                    throw Failure.ofStore(
+                            "%s. The operation may still be active; follow it with tamada operation wait %s"
+                                    .formatted(failure.getMessage(), id));
+                }
+            }
+            if (stored != null && hasPassed(timeout, begun)) {
+                return stored;
+            }
+            try {
+                Thread.sleep(POLL_INTERVAL);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new Failure(
+                        1, "The command was interrupted. Operation %s continues.".formatted(id));
+            }
+        }
+    }
+
+    private static boolean hasPassed(@Nullable Duration time, long sinceNanos) {
+        return time != null && System.nanoTime() - sinceNanos >= time.toNanos();
+    }
+
+    static StoredOperation existing(String id, @Nullable StoredOperation stored) throws Failure {
+        if (stored == null) {
+            throw new Failure(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "ID: found '%s', expected an ID that tamada operation list shows"
+                            .formatted(id));
+        }
+        return stored;
+    }
+
+    <T extends @Nullable Object> T request(StoreRequest<T> request) throws Failure {
+        try {
+            return request.send(store);
+        } catch (OperationStoreException failure) {
+            String message = String.valueOf(failure.getMessage());
+            throw failure.isRejected() ? new Failure(1, message) : Failure.ofStore(message);
+        }
+    }
+
+    @Override
+    public void close() {
+        etcd.close();
+    }
+}

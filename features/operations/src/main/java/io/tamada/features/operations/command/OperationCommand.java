@@ -1,0 +1,219 @@
+package io.tamada.features.operations.command;
+
+import io.tamada.command.Format;
+import io.tamada.command.FormatOption;
+import io.tamada.command.Operator;
+import io.tamada.command.StoreCommand;
+import io.tamada.command.StoreOptions;
+import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.TimeOption;
+import io.tamada.config.StoreSettings;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.store.OperationStore;
+import io.tamada.features.operations.store.StoredOperation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `tamada operation` and its subcommands.
+@Command(
+        name = "operation",
+        description =
+                "List, show, wait for or cancel durable operations, such as a rolling restart.",
+        synopsisSubcommandLabel = "[COMMAND]",
+        subcommands = {
+            OperationCommand.ListOperations.class,
+            OperationCommand.ShowOperation.class,
+            OperationCommand.WaitForOperation.class,
+            OperationCommand.CancelOperation.class
+        },
+        footer = {
+            "",
+            "Without a command, the operations are listed.",
+            "",
+            "Example: tamada -c CONFIG.yml operation wait 3f9a1c07"
+        })
+public final class OperationCommand extends StoreCommand {
+
+    @Override
+    public void run(StoreOptions store) throws Failure {
+        print(list(store, null, Format.PRETTY));
+    }
+
+    private static String list(StoreOptions store, @Nullable String cluster, Format format)
+            throws Failure {
+        try (OperationClient client = connect(store, cluster, _ -> {})) {
+            return OperationText.list(client.request(OperationStore::list), format);
+        }
+    }
+
+    private static OperationClient connect(
+            StoreOptions store, @Nullable String cluster, Consumer<String> out) throws Failure {
+        StoreSettings settings = store.settings();
+        return new OperationClient(settings, StoreOptions.scope(cluster, settings), out);
+    }
+
+    abstract static class OperationSubcommand extends StoreCommand {
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help message and exit.")
+        boolean help;
+    }
+
+    @Command(
+            name = "list",
+            description = "List the active operations and the most recent finished ones.")
+    static final class ListOperations extends OperationSubcommand {
+
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "CLUSTER",
+                description = "The cluster's name. Default: scope in the configuration file.")
+        private @Nullable String cluster;
+
+        @Mixin private FormatOption output = new FormatOption();
+
+        @Override
+        public void run(StoreOptions store) throws Failure {
+            print(list(store, cluster, output.format()));
+        }
+    }
+
+    /// A subcommand that works on one operation.
+    abstract static class SingleOperationCommand extends OperationSubcommand {
+
+        @Parameters(
+                arity = "1..2",
+                paramLabel = "[CLUSTER] ID",
+                hideParamSyntax = true,
+                description = "The operation's ID, optionally preceded by the cluster's name.")
+        private List<String> names = new ArrayList<>();
+
+        @Mixin FormatOption output = new FormatOption();
+
+        abstract void run(OperationClient client, String id) throws Failure;
+
+        @Override
+        public void run(StoreOptions store) throws Failure {
+            // Progress must not be mixed into output that a program reads.
+            Consumer<String> progress = output.format().isForPeople() ? this::print : _ -> {};
+            try (OperationClient client =
+                    connect(store, names.size() > 1 ? names.getFirst() : null, progress)) {
+                run(client, names.getLast().strip().toLowerCase(Locale.ROOT));
+            }
+        }
+
+        void printForPrograms(StoredOperation stored) {
+            if (!output.format().isForPeople()) {
+                print(OperationText.show(stored, output.format()));
+            }
+        }
+    }
+
+    @Command(name = "show", description = "Show an operation and its steps.")
+    static final class ShowOperation extends SingleOperationCommand {
+
+        @Override
+        void run(OperationClient client, String id) throws Failure {
+            print(
+                    OperationText.show(
+                            OperationClient.existing(id, client.request(store -> store.find(id))),
+                            output.format()));
+        }
+    }
+
+    @Command(
+            name = "wait",
+            description =
+                    "Show the progress of an operation until it finishes. The exit code is 0 only if it succeeds.")
+    static final class WaitForOperation extends SingleOperationCommand {
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "TIME",
+                converter = TimeOption.class,
+                description =
+                        "Stop waiting after TIME, such as 10min. The operation continues. Default: no limit.")
+        private @Nullable Duration timeout;
+
+        @Override
+        void run(OperationClient client, String id) throws Failure {
+            StoredOperation stored = client.follow(id, timeout);
+            printForPrograms(stored);
+            client.requireState(stored, OperationState.SUCCEEDED);
+        }
+    }
+
+    @Command(
+            name = "cancel",
+            description =
+                    "Cancel an operation and undo its steps, unless it has passed its point of no return.")
+    static final class CancelOperation extends SingleOperationCommand {
+
+        @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+        @Option(
+                names = "--abandon",
+                description =
+                        "Give up an operation that cannot finish: mark it as failed and release its locks, without undoing anything.")
+        private boolean abandon;
+
+        @Option(names = "--force", description = "Do not ask for confirmation of --abandon.")
+        private boolean force;
+
+        @Override
+        void run(OperationClient client, String id) throws Failure {
+            if (abandon) {
+                abandon(client, id);
+                return;
+            }
+            StoredOperation stored =
+                    OperationClient.existing(
+                            id, client.request(store -> store.cancel(id, Operator.name())));
+            if (!stored.operation().isCancellationAccepted()) {
+                throw new Failure(1, stored.operation().cancellationRefusal());
+            }
+            if (stored.isActive() && !noWait.waits()) {
+                report(stored, "is being cancelled");
+                return;
+            }
+            StoredOperation ended = stored.isActive() ? client.follow(id, null) : stored;
+            printForPrograms(ended);
+            client.requireState(ended, OperationState.CANCELLED);
+        }
+
+        private void abandon(OperationClient client, String id) throws Failure {
+            if (!OperationClient.existing(id, client.request(store -> store.find(id))).isActive()) {
+                throw new Failure(1, "Operation %s has already finished.".formatted(id));
+            }
+            if (!force
+                    && !dialogue()
+                            .confirm(
+                                    "Nothing will be undone, and you must repair what is half done. Abandon operation %s?"
+                                            .formatted(id))) {
+                throw new Failure(1, "The operation was not abandoned.");
+            }
+            String reason = "Abandoned by %s. Nothing was undone.".formatted(Operator.name());
+            report(
+                    OperationClient.existing(
+                            id, client.request(store -> store.abandon(id, reason))),
+                    "is no longer active");
+        }
+
+        private void report(StoredOperation stored, String predicate) {
+            print(
+                    output.format().isForPeople()
+                            ? "Operation %s %s.\n".formatted(stored.id(), predicate)
+                            : OperationText.show(stored, output.format()));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.tamada.features.operations.command;
+
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepState;
+import io.tamada.features.operations.store.StoredOperation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Prints what has changed in an operation since the previous call, one line for each change.
+final class ProgressPrinter {
+
+    private final Consumer<String> out;
+    private final Map<Integer, String> printed = new HashMap<>();
+    private String runnerLine = "";
+
+    ProgressPrinter(Consumer<String> out) {
+        this.out = out;
+    }
+
+    void print(StoredOperation stored) {
+        DurableOperation operation = stored.operation();
+        String runner =
+                stored.runner() == null
+                        ? "Waiting for an agent to take over.\n"
+                        : "The agent of %s runs the operation.\n".formatted(stored.runner());
+        if (stored.isActive() && !runner.equals(runnerLine)) {
+            runnerLine = runner;
+            out.accept(runner);
+        }
+        List<OperationStep> steps = operation.steps();
+        for (int i = 0; i < steps.size(); i++) {
+            OperationStep step = steps.get(i);
+            String line =
+                    "[%d/%d] %s: %s. %s"
+                            .formatted(
+                                    i + 1,
+                                    steps.size(),
+                                    step.description(),
+                                    step.state().label(),
+                                    step.message())
+                            .strip();
+            if (step.state() != StepState.PENDING && !line.equals(printed.put(i, line))) {
+                out.accept(line + "\n");
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.tamada.features.operations.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterView;
+import java.util.Map;
+
+/// A kind of durable operation, such as a rolling restart. A feature contributes kinds by
+/// implementing `OperationKindSource`.
+public interface OperationKind {
+
+    /// The name in etcd, in the REST API and in commands, such as `rolling-restart`.
+    String name();
+
+    /// Validates a request and lists its steps. This method changes nothing.
+    PlanResult plan(JsonNode parameters, ClusterView cluster);
+
+    /// The implementations of the steps, by [OperationStep#action]. The names are stored, so a
+    /// later release must still know them.
+    Map<String, StepAction> actions();
+
+    /// The result of an operation whose steps are all complete.
+    default String summary(DurableOperation operation) {
+        return "All steps are complete.";
+    }
+}

@@ -1,0 +1,37 @@
+package io.tamada.features.operations.model;
+
+/// The implementation of a step. The runner calls [#check], calls [#execute] if the check asks for
+/// it, and checks again. Only a check can complete a step, so every step is verified.
+///
+/// A runner can die at any moment, and another one then begins with a check. An action therefore
+/// keeps no state in memory between calls, and must be safe to execute again. The thread is
+/// interrupted when the operation is cancelled, when the step times out, and when the runner loses
+/// its lease; both methods must then return or throw promptly.
+public interface StepAction {
+
+    /// The undo action of a step that leaves nothing to reverse.
+    StepAction NOTHING_TO_UNDO = (_, step) -> StepCheck.done(step.message());
+
+    /// What an execution has reported. Whether it has had its effect is for the next check to say.
+    sealed interface ExecutionResult {
+        record Finished() implements ExecutionResult {}
+
+        record Unsuccessful(String reason) implements ExecutionResult {}
+    }
+
+    /// Compares the real state with the goal of the step, and changes nothing.
+    StepCheck check(DurableOperation operation, OperationStep step) throws InterruptedException;
+
+    /// Does the work. An action that only checks or waits does not implement this method.
+    default ExecutionResult execute(DurableOperation operation, OperationStep step)
+            throws InterruptedException {
+        return new ExecutionResult.Unsuccessful(
+                "The action " + step.action() + " cannot be executed.");
+    }
+
+    /// Returns the action that reverses this one. It must also cope with an execution that was
+    /// interrupted or never began.
+    default StepAction undo() {
+        return NOTHING_TO_UNDO;
+    }
+}

@@ -1,0 +1,84 @@
+package io.tamada.features.operations.restart;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import org.jspecify.annotations.Nullable;
+
+/// What a rolling restart uses of a member's `GET /patroni`. Patroni sends the same fields, except
+/// for those below `tamada`.
+///
+/// @param startTime identifies the run of the postmaster; empty if the server does not answer.
+/// @param version as `server_version_num`.
+/// @param received the WAL position that a standby has received, or that a primary has written.
+/// @param replayed the WAL position that a standby has replayed, or that a primary has written.
+/// @param delayed whether replay waits for `recovery_min_apply_delay` or has been paused.
+/// @param rule the code of the rule that the member's HA loop applies; empty for Patroni.
+@RecordBuilder
+record ServerReport(
+        String state,
+        @Nullable MemberRole role,
+        String startTime,
+        int version,
+        long received,
+        long replayed,
+        boolean streaming,
+        boolean delayed,
+        boolean pendingRestart,
+        boolean blocksClients,
+        boolean lacksFencing,
+        String rule)
+        implements ServerReportBuilder.With {
+
+    /// @param member its record decides whether it streams if an old Patroni does not report that.
+    static ServerReport of(JsonNode status, Member member) {
+        JsonNode wal = status.path("xlog");
+        JsonNode tamada = status.path("tamada");
+        long written = wal.path("location").asLong();
+        long replayed = wal.path("replayed_location").asLong(written);
+        return new ServerReport(
+                status.path("state").asText(),
+                MemberRole.of(status.path("role").asText()),
+                inUtc(status.path("postmaster_start_time").asText("")),
+                status.path("server_version").asInt(),
+                Math.max(replayed, wal.path("received_location").asLong()),
+                replayed,
+                status.has("replication_state")
+                        ? status.path("replication_state").asText().equals(Member.STREAMING)
+                        : !member.isTamada() && member.replicationState() == null,
+                wal.path("paused").asBoolean()
+                        || tamada.path("replay_wait").asText().equals("apply_delay"),
+                status.path("pending_restart").asBoolean(),
+                tamada.path("client_gate_shut").asBoolean(),
+                status.path("watchdog_failed").asBoolean(),
+                tamada.path("rule").path("code").asText());
+    }
+
+    /// A change of the server's time zone must not look like a restart.
+    private static String inUtc(String timestamp) {
+        try {
+            return OffsetDateTime.parse(timestamp.replace(' ', 'T')).toInstant().toString();
+        } catch (DateTimeException _) {
+            return timestamp;
+        }
+    }
+
+    boolean isRunning() {
+        return state.equals(MemberState.RUNNING.text()) && !startTime.isEmpty();
+    }
+
+    boolean hasFailedToRestart() {
+        MemberState known = MemberState.of(state);
+        return known == MemberState.START_FAILED
+                || known == MemberState.RESTART_FAILED
+                || known == MemberState.STOP_FAILED;
+    }
+
+    String versionText() {
+        return version / 10_000 + "." + version % 10_000;
+    }
+}

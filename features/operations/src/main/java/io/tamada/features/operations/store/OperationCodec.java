@@ -1,0 +1,169 @@
+package io.tamada.features.operations.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepState;
+import io.tamada.rest.control.Body;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The stored form of an operation: a JSON object with a version.
+///
+/// Agents of different releases share the records. A release may add fields within a version,
+/// because unknown fields are kept. A change that older agents must not ignore needs a new version.
+final class OperationCodec {
+
+    private static final int VERSION = 1;
+
+    private static final Set<String> OPERATION_FIELDS =
+            Set.of(
+                    "version",
+                    "id",
+                    "kind",
+                    "actor",
+                    "parameters",
+                    "state",
+                    "steps",
+                    "notes",
+                    "problem",
+                    "result",
+                    "started_at",
+                    "updated_at");
+
+    private static final Set<String> STEP_FIELDS =
+            Set.of(
+                    "action",
+                    "target",
+                    "description",
+                    "node",
+                    "irreversible",
+                    "timeout_ms",
+                    "state",
+                    "executed",
+                    "failures",
+                    "error",
+                    "message");
+
+    private OperationCodec() {}
+
+    static String encode(DurableOperation operation) {
+        ObjectNode json =
+                Body.empty()
+                        .put("version", VERSION)
+                        .put("id", operation.id())
+                        .put("kind", operation.kind())
+                        .put("actor", operation.actor())
+                        .put("state", operation.state().label())
+                        .put("problem", operation.problem())
+                        .put("result", operation.result())
+                        .put("started_at", operation.startedAt().toString())
+                        .put("updated_at", operation.updatedAt().toString());
+        json.set("parameters", operation.parameters());
+        new TreeMap<>(operation.notes()).forEach(json.putObject("notes")::put);
+        ArrayNode steps = json.putArray("steps");
+        for (OperationStep step : operation.steps()) {
+            steps.addObject()
+                    .put("action", step.action())
+                    .put("target", step.target())
+                    .put("description", step.description())
+                    .put("node", step.node())
+                    .put("irreversible", step.irreversible())
+                    .put("timeout_ms", step.timeout().toMillis())
+                    .put("state", step.state().label())
+                    .put("executed", step.executed())
+                    .put("failures", step.failures())
+                    .put("error", step.error())
+                    .put("message", step.message())
+                    .setAll(step.unknownFields());
+        }
+        json.setAll(operation.unknownFields());
+        return json.toString();
+    }
+
+    /// Never fails. A record that this release cannot interpret has the state `UNKNOWN`.
+    static DurableOperation decode(String id, String text) {
+        ObjectNode json = Objects.requireNonNullElseGet(Body.parse(text), Body::empty);
+        OperationState state = constant(OperationState.values(), json.path("state"));
+        boolean understood = json.path("version").asInt() == VERSION;
+        List<OperationStep> steps = new ArrayList<>();
+        for (JsonNode step : json.path("steps")) {
+            StepState stepState = constant(StepState.values(), step.path("state"));
+            understood &= stepState != null;
+            steps.add(step(step, stepState == null ? StepState.PENDING : stepState));
+        }
+        Map<String, String> notes = new HashMap<>();
+        json.path("notes")
+                .properties()
+                .forEach(note -> notes.put(note.getKey(), note.getValue().asText()));
+        DurableOperation operation =
+                new DurableOperation(
+                        id,
+                        json.path("kind").asText(),
+                        json.path("actor").asText(),
+                        json.has("parameters") ? json.path("parameters") : Body.empty(),
+                        understood && state != null ? state : OperationState.UNKNOWN,
+                        steps,
+                        notes,
+                        json.path("problem").asText(),
+                        json.path("result").asText(),
+                        instant(json.path("started_at")),
+                        instant(json.path("updated_at")),
+                        unknownFields(json, OPERATION_FIELDS));
+        return operation.state().isFinished() || operation.currentStep() != null
+                ? operation
+                : operation.withState(OperationState.UNKNOWN);
+    }
+
+    private static OperationStep step(JsonNode json, StepState state) {
+        return new OperationStep(
+                json.path("action").asText(),
+                json.path("target").asText(),
+                json.path("description").asText(),
+                json.path("node").textValue(),
+                json.path("irreversible").asBoolean(),
+                Duration.ofMillis(json.path("timeout_ms").asLong()),
+                state,
+                json.path("executed").asBoolean(),
+                json.path("failures").asInt(),
+                json.path("error").asText(),
+                json.path("message").asText(),
+                unknownFields(json, STEP_FIELDS));
+    }
+
+    private static Map<String, JsonNode> unknownFields(JsonNode json, Set<String> known) {
+        return json.properties().stream()
+                .filter(field -> !known.contains(field.getKey()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private static <E extends Enum<E>> @Nullable E constant(E[] constants, JsonNode label) {
+        for (E constant : constants) {
+            if (constant.name().equalsIgnoreCase(label.asText())) {
+                return constant;
+            }
+        }
+        return null;
+    }
+
+    private static Instant instant(JsonNode text) {
+        try {
+            return Instant.parse(text.asText());
+        } catch (DateTimeException _) {
+            return Instant.EPOCH;
+        }
+    }
+}

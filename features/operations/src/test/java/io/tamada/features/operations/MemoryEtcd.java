@@ -1,0 +1,130 @@
+package io.tamada.features.operations;
+
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.EtcdKv.GrantAnswer;
+import io.tamada.dcs.kv.EtcdKv.KeepAliveAnswer;
+import io.tamada.dcs.kv.EtcdKv.KeyValue;
+import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.dcs.kv.Txn.Compare;
+import io.tamada.dcs.kv.Txn.Op;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// An etcd in memory, whose leases expire when the test says so. `OperationStoreTest` runs against
+/// this class and against a real etcd.
+public final class MemoryEtcd implements EtcdKv {
+
+    private final SortedMap<Bytes, KeyValue> keys = new TreeMap<>();
+    private final Set<Long> leases = new HashSet<>();
+    private long revision = 1;
+    private long lastLease;
+    private int requests;
+
+    /// Runs before and after each transaction that contains a write. It may throw.
+    public Runnable aroundWrite = () -> {};
+
+    public synchronized void expireLeases() {
+        leases.clear();
+        keys.values().removeIf(key -> key.leaseId() != 0);
+        revision++;
+    }
+
+    public synchronized int requests() {
+        return requests;
+    }
+
+    @Override
+    public synchronized KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
+        requests++;
+        return new KvReply.Answered<>(new RangeAnswer(header(), get(range)));
+    }
+
+    @Override
+    public synchronized KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+        requests++;
+        if (txn.then().stream().allMatch(Op.Get.class::isInstance)) {
+            return new KvReply.Answered<>(apply(txn));
+        }
+        aroundWrite.run();
+        revision++;
+        TxnAnswer answer = apply(txn);
+        aroundWrite.run();
+        return new KvReply.Answered<>(answer);
+    }
+
+    private TxnAnswer apply(Txn txn) {
+        boolean holds = txn.compares().stream().allMatch(this::holds);
+        return new TxnAnswer(
+                header(),
+                holds,
+                (holds ? txn.then() : txn.otherwise()).stream().map(this::apply).toList());
+    }
+
+    private boolean holds(Compare compare) {
+        KeyValue key = keys.get(compare.key());
+        return switch (compare) {
+            case Compare.CreateRevisionIs is ->
+                    is.revision() == (key == null ? 0 : key.createRevision());
+            case Compare.ModRevisionIs is -> is.revision() == (key == null ? 0 : key.modRevision());
+            case Compare.ValueIs is -> key != null && key.value().equals(is.value());
+        };
+    }
+
+    private Txn.Response apply(Op op) {
+        return switch (op) {
+            case Op.Get(KeyRange range) -> new Txn.Response.Got(get(range));
+            case Op.Delete(Bytes key) -> new Txn.Response.Deleted(keys.remove(key) == null ? 0 : 1);
+            case Op.Put(Bytes key, Bytes value, long lease) -> {
+                KeyValue old = keys.get(key);
+                keys.put(
+                        key,
+                        new KeyValue(
+                                key,
+                                value,
+                                old == null ? revision : old.createRevision(),
+                                revision,
+                                lease));
+                yield new Txn.Response.PutDone();
+            }
+            case Op.Nested _ -> throw new UnsupportedOperationException();
+        };
+    }
+
+    private List<KeyValue> get(KeyRange range) {
+        return keys.values().stream()
+                .filter(
+                        entry ->
+                                switch (range) {
+                                    case KeyRange.Key(Bytes key) -> entry.key().equals(key);
+                                    case KeyRange.Prefix(Bytes prefix) ->
+                                            entry.key().startsWith(prefix);
+                                })
+                .toList();
+    }
+
+    @Override
+    public synchronized KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+        leases.add(++lastLease);
+        return new KvReply.Answered<>(new GrantAnswer(header(), lastLease, ttlSeconds));
+    }
+
+    @Override
+    public synchronized KvReply<KeepAliveAnswer> leaseKeepAliveOnce(
+            long leaseId, Duration timeout) {
+        return new KvReply.Answered<>(
+                new KeepAliveAnswer(header(), leases.contains(leaseId) ? 1 : 0));
+    }
+
+    private Header header() {
+        return new Header(1, 1, revision, 1);
+    }
+}

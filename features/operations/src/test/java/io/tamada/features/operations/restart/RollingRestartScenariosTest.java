@@ -1,0 +1,299 @@
+package io.tamada.features.operations.restart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.cluster.StopOptions;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.member.PendingRestart;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.OperationTransitions;
+import io.tamada.features.operations.model.OperationTransitions.FollowUp;
+import io.tamada.features.operations.model.OperationTransitions.StepTransition;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.rest.control.Body;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RollingRestartScenariosTest {
+
+    private ModelCluster cluster = new ModelCluster("a", "b", "c");
+
+    private PlanResult plan(String parameters) {
+        return RollingRestartPlanner.plan(
+                Objects.requireNonNull(Body.parse(parameters)), cluster.view());
+    }
+
+    private DurableOperation start(String parameters) {
+        List<OperationStep> steps = ((PlanResult.Planned) plan(parameters)).steps();
+        return DurableOperation.planned(
+                "1",
+                RollingRestartPlanner.KIND,
+                "ann",
+                Objects.requireNonNull(Body.parse(parameters)),
+                steps,
+                Instant.EPOCH);
+    }
+
+    /// Every round has a new runner, which knows only the record.
+    private DurableOperation runUntil(DurableOperation begun, Predicate<DurableOperation> stop)
+            throws InterruptedException {
+        DurableOperation operation = begun;
+        for (int round = 0;
+                round < 100 && !operation.state().isFinished() && !stop.test(operation);
+                round++) {
+            OperationStep step = Objects.requireNonNull(operation.currentStep());
+            StepAction forward =
+                    Objects.requireNonNull(
+                            new RollingRestart(cluster).actions().get(step.action()));
+            StepAction action = operation.state().isUndoing() ? forward.undo() : forward;
+            StepTransition checked =
+                    OperationTransitions.afterCheck(operation, action.check(operation, step));
+            operation = checked.operation();
+            if (checked.followUp() == FollowUp.EXECUTE) {
+                var result =
+                        action.execute(operation, Objects.requireNonNull(operation.currentStep()));
+                operation = OperationTransitions.afterExecution(operation, result).operation();
+            }
+        }
+        return operation;
+    }
+
+    private DurableOperation run(DurableOperation operation) throws InterruptedException {
+        return runUntil(operation, _ -> false);
+    }
+
+    private void assertSucceeds(DurableOperation operation, String... commands)
+            throws InterruptedException {
+        assertThat(run(operation).state()).isEqualTo(OperationState.SUCCEEDED);
+        assertThat(cluster.commands).containsExactly(commands);
+        assertThat(cluster.servers.values()).allMatch(server -> server.recovery == 0);
+    }
+
+    private static String message(DurableOperation operation) {
+        return Objects.requireNonNull(operation.currentStep()).message();
+    }
+
+    private void synchronous(SynchronousMode mode, String... standbys) {
+        cluster.configure(
+                config -> config.withSynchronous(new ClusterConfig.Synchronous(mode, true, 1, -1)));
+        cluster.scene.view = cluster.view().withSync(new SyncState("a", List.of(standbys), 0));
+    }
+
+    private void pendingMaxConnections(String name, String from, String to) {
+        var changes = new TreeMap<>(Map.of("max_connections", new PendingRestart.Change(from, to)));
+        cluster.scene.change(name, member -> member.withRestart(PendingRestart.of(changes)));
+    }
+
+    @Test
+    void theSwitchoverRestartsTheFormerLeader() throws Exception {
+        assertSucceeds(start("{}"), "restart b", "restart c", "switchover a b");
+    }
+
+    @Test
+    void aSingleNodeIsRestartedInPlace() throws Exception {
+        cluster = new ModelCluster("a");
+        assertThat(plan("{}").toString()).contains("no standby can take over");
+        assertSucceeds(start("{\"timeout\": \"90s\"}"), "restart a");
+        assertThat(cluster.bodies.getFirst()).contains("\"timeout\":\"90s\"");
+    }
+
+    @Test
+    void twoNodesInStrictModeGetAWarning() throws Exception {
+        cluster = new ModelCluster("a", "b");
+        synchronous(SynchronousMode.ON, "b");
+        assertThat(plan("{}").toString()).contains("commits wait");
+        assertSucceeds(start("{}"), "restart b", "switchover a b");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ON", "QUORUM"})
+    void theSwitchoverWaitsForASynchronousStandby(SynchronousMode mode) throws Exception {
+        synchronous(mode);
+        DurableOperation waiting = run(start("{}"));
+        assertThat(message(waiting)).contains("synchronous");
+
+        synchronous(mode, "c");
+
+        assertSucceeds(waiting, "restart b", "restart c", "switchover a c");
+    }
+
+    @Test
+    void standbysThatNeverLeadAreRestartedButNotPromoted() throws Exception {
+        cluster.tag("b", "nofailover");
+        cluster.tag("c", "nofailover");
+        assertSucceeds(start("{}"), "restart b", "restart c", "restart a");
+    }
+
+    @Test
+    void aDelayedStandbyIsNeitherAwaitedNorPromoted() throws Exception {
+        cluster.server("b").delayed = true;
+        assertSucceeds(start("{}"), "restart b", "restart c", "switchover a c");
+    }
+
+    @Test
+    void aDelayedPatroniStandbyIsRecognizedByItsTagsAndGetsNoUnknownField() throws Exception {
+        cluster.server("b").delayed = true;
+        cluster.tag("b", "nofailover", "noloadbalance");
+        cluster.scene.change("b", member -> member.withIdentity(null));
+        assertSucceeds(
+                start("{\"skip_start_check\": true}"), "restart b", "restart c", "switchover a c");
+    }
+
+    @Test
+    void aStandbyLeaderIsRestartedAfterItsSwitchover() throws Exception {
+        cluster.configure(
+                _ ->
+                        Objects.requireNonNull(
+                                ClusterConfigCodec.decode(
+                                        Bytes.utf8("{\"standby_cluster\": {\"host\": \"remote\"}}"),
+                                        _ -> {})));
+        cluster.promote("a");
+        assertSucceeds(start("{}"), "restart b", "restart c", "switchover a b", "restart a");
+    }
+
+    @Test
+    void aLoweredLimitRestartsTheLeaderFirstAndInPlace() throws Exception {
+        Stream.of("a", "b", "c").forEach(name -> pendingMaxConnections(name, "200", "100"));
+        assertSucceeds(start("{\"pending\": true}"), "restart a", "restart b", "restart c");
+    }
+
+    @Test
+    void theOptionsSelectTheMembers() throws Exception {
+        assertThat(plan("{\"pending\": true}")).isInstanceOf(PlanResult.NothingToDo.class);
+        pendingMaxConnections("c", "100", "200");
+        assertSucceeds(start("{\"pending\": true}"), "restart c");
+        assertSucceeds(
+                start("{\"postgres_version\": \"17.5\", \"members\": [\"a\", \"c\"]}"),
+                "restart c",
+                "switchover a b");
+    }
+
+    @Test
+    void aMemberThatBecomesTheLeaderIsNotStoppedWithoutASwitchover() throws Exception {
+        DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
+        cluster.promote("c");
+        cluster.remove("a");
+
+        DurableOperation finished = run(operation);
+
+        assertSucceeds(finished, "restart b", "switchover c b");
+        assertThat(new RollingRestart(cluster).summary(finished))
+                .isEqualTo("Restarted b, c. a was not restarted, because its agent is down.");
+    }
+
+    @Test
+    void aLeaderThatHasCrashedIsNotRestartedAgain() throws Exception {
+        DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
+        cluster.server("a").starts++;
+        assertSucceeds(operation, "restart b", "restart c");
+    }
+
+    @Test
+    void aPauseRefusesTheStartAndHoldsARunningOperation() throws Exception {
+        DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
+        cluster.configure(config -> config.withPause(true));
+
+        assertThat(plan("{}").toString()).contains("NotPossible", "tamada resume");
+        assertThat(message(run(operation))).contains("paused");
+        assertThat(cluster.commands).containsExactly("restart b");
+    }
+
+    @Test
+    void anUnhealthyMemberMustBeLeftOut() {
+        cluster.scene.change("c", member -> member.withState(MemberState.STOPPED));
+
+        assertThat(plan("{}").toString())
+                .contains("NotPossible", "c is not healthy: its server is stopped");
+        assertThat(plan("{\"members\": [\"a\", \"b\"]}")).isInstanceOf(PlanResult.Planned.class);
+    }
+
+    @Test
+    void nothingIsRestartedIfAServerWouldNotStartAgain() throws Exception {
+        cluster.server("a").startProblem = "unknown library";
+
+        assertThat(run(start("{}")).result())
+                .contains("PostgreSQL on a would not start again: unknown library");
+        assertThat(cluster.commands).isEmpty();
+    }
+
+    @Test
+    void aStandbyThatDoesNotComeBackEndsTheOperation() throws Exception {
+        cluster.server("b").startFails = true;
+
+        DurableOperation failed = run(start("{}"));
+
+        assertThat(failed.state()).isEqualTo(OperationState.FAILED);
+        assertThat(failed.result()).contains("start failed", "tamada why b");
+        assertThat(cluster.commands).containsExactly("restart b");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{\"members\": [\"a\"]} | 3",
+                "{\"members\": [\"a\"], \"wait\": \"1min\"} | 1"
+            })
+    void aRefusedSwitchoverFailsWithItsReason(String parameters, int attempts) throws Exception {
+        cluster.refusal = "a transaction is too long";
+
+        assertThat(run(start(parameters)).result())
+                .contains("returned 503: a transaction is too long");
+        assertThat(cluster.bodies).hasSize(attempts);
+    }
+
+    @Test
+    void aCancellationWithdrawsAWaitingSwitchover() throws Exception {
+        DurableOperation operation =
+                runUntil(
+                        start("{\"members\": [\"a\"], \"wait\": 60}"),
+                        now -> now.currentIndex() == 1);
+        DurableOperation requested =
+                OperationTransitions.afterCheck(operation, StepCheck.execute("")).operation();
+        var waits =
+                new FailoverRequest.Options(
+                        new StopOptions(Duration.ofMinutes(1), false), false, null);
+        cluster.scene.view =
+                cluster.view().withFailover(new FailoverRequest("a", "b", null, null, 1, waits));
+
+        assertThat(run(OperationTransitions.cancel(requested, "bob")).state())
+                .isEqualTo(OperationState.CANCELLED);
+        assertThat(cluster.commands).containsExactly("withdraw");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{\"member\": \"a\"} | member: unknown parameter",
+                "{\"members\": []} | one or more member names",
+                "{\"members\": [\"z\"]} | found z, expected one of a, b, c",
+                "{\"pending\": \"yes\"} | expected true or false",
+                "{\"postgres_version\": \"new\"} | expected a version",
+                "{\"wait\": \"2h\"} | at most 60 minutes",
+                "{\"timeout\": 0} | expected a positive time"
+            })
+    void invalidParametersAreRefused(String parameters, String message) {
+        assertThat(plan(parameters).toString()).contains("InvalidParameters", message);
+    }
+}

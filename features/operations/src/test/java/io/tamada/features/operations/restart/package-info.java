@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.operations.restart;
+
+import org.jspecify.annotations.NullMarked;
