@@ -58,6 +58,10 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
     </dependency>
     <dependency>

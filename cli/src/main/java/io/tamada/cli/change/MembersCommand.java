@@ -33,6 +33,10 @@ abstract class MembersCommand extends ControlCommand {
 
     /// Those that are meant; after the table of all.
     List<Member> members(Place place) throws StoreOptions.Failure {
-        return members(place, role, names.stream().skip(1).toList());
+        return members(place, role, memberNames());
+    }
+
+    List<String> memberNames() {
+        return names.stream().skip(1).toList();
     }
 }

@@ -1,10 +1,17 @@
 package io.tamada.cli.change;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.Moment;
 import io.tamada.command.RestartOrder;
 import io.tamada.command.StoreOptions;
 import io.tamada.core.member.Member;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.restart.RollingRestartOptions;
+import io.tamada.features.operations.restart.RollingRestartPlanner;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +27,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restart",
         description = "Restart the servers of members.",
-        footer = {"", "Example: tamada -c CONFIG.yml restart CLUSTER node2 --force"})
+        footer = {
+            "",
+            "Example: tamada -c CONFIG.yml restart CLUSTER node2 --force",
+            "Example: tamada -c CONFIG.yml restart --rolling"
+        })
 public final class RestartCommand extends MembersCommand {
 
     private static final String NOT_DUE = "restart conditions are not satisfied";
@@ -59,10 +70,23 @@ public final class RestartCommand extends MembersCommand {
                     "Restart even if a trial start shows that the server would not start again.")
     private boolean skipsStartCheck;
 
+    @Option(
+            names = {"--rolling"},
+            description =
+                    "Restart the standbys one at a time, switch over, and restart the former leader. The agents run this as a durable operation, which continues if this command is interrupted.")
+    private boolean rolling;
+
     @Mixin private StopOptionsMixin stop = new StopOptionsMixin();
+
+    @Mixin private NoWaitOption noWait = new NoWaitOption();
 
     @Override
     public void run(StoreOptions store) throws StoreOptions.Failure {
+        if (rolling) {
+            restartRolling(store);
+            return;
+        }
+        refuseIf(!noWait.waits(), "--no-wait can be used only with --rolling");
         Place place = place(store);
         List<Member> members = new ArrayList<>(members(place));
         if (scheduled == null && !force) {
@@ -98,6 +122,52 @@ public final class RestartCommand extends MembersCommand {
             throw new StoreOptions.Failure(1, "Can't schedule restart in the paused state");
         }
         send(place, RestartOrder.of(members), when);
+    }
+
+    private void restartRolling(StoreOptions store) throws StoreOptions.Failure {
+        refuseIf(one, "--any cannot be used with --rolling; name the members to restart instead");
+        refuseIf(
+                scheduled != null && !scheduled.strip().equalsIgnoreCase("now"),
+                "--scheduled cannot be used with --rolling, which always starts at once");
+        Place place = place(store);
+        for (String name : memberNames()) {
+            refuseIf(
+                    place.view().member(name) == null,
+                    "MEMBER: found '%s', expected one of %s"
+                            .formatted(name, names(place.view().members())));
+        }
+        List<Member> members = members(place);
+        boolean all = members.size() == place.view().members().size();
+        JsonNode parameters =
+                new RollingRestartOptions(
+                                all
+                                        ? List.of()
+                                        : members.stream()
+                                                .map(member -> member.name().value())
+                                                .toList(),
+                                pending,
+                                version,
+                                timeout,
+                                stop.waitTime().isPositive()
+                                        ? stop.waitTime().toMillis() + "ms"
+                                        : null,
+                                stop.abortsTransactions(),
+                                skipsStartCheck)
+                        .toJson();
+        try (var client = new OperationClient(place.settings(), place.scope(), this::print)) {
+            PlanResult.Planned plan =
+                    client.present(RollingRestartPlanner.plan(parameters, place.view()));
+            if (plan != null) {
+                confirm("Are you sure you want to start this rolling restart?", "Aborted restart");
+                client.run(RollingRestartPlanner.KIND, parameters, plan, noWait);
+            }
+        }
+    }
+
+    private static void refuseIf(boolean invalid, String message) throws StoreOptions.Failure {
+        if (invalid) {
+            throw new StoreOptions.Failure(ExitCodes.BAD_CONFIGURATION, message);
+        }
     }
 
     private void confirmAt(@Nullable String when, List<Member> members)

@@ -47,6 +47,10 @@ final class StopOptionsMixin {
         return waitTime;
     }
 
+    boolean abortsTransactions() {
+        return abortTransactions;
+    }
+
     /// Options that were not given are left out, because Patroni and older agents reject them.
     void addTo(Map<String, Object> body) {
         if (waitTime.isPositive()) {
