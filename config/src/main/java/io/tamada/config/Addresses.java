@@ -109,7 +109,8 @@ final class Addresses {
         String[] parts = text.strip().split(",", -1);
         int last = parts.length - 1;
         if (last > 0) {
-            // Behind several hosts the last colon is the port's, whatever is before it.
+            // If there are several hosts, the last colon always separates the port, even after an
+            // IPv6 address.
             parts[last] = parts[last].replaceFirst("^([^\\[]*:.*):(\\d+)$", "[$1]:$2");
         }
         List<String> hosts = new ArrayList<>();

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the first member of a new cluster does: `bootstrap` in the file.
+/// The section `bootstrap`, which specifies how the first member initializes a new cluster.
 ///
-/// @param isThere whether the file has the section at all. Who has none creates no cluster, as in
-///     Patroni.
-/// @param dynamic `bootstrap.dcs`, the first content of the `config` key: maps, lists, strings,
-///     booleans, longs and doubles, in the order of the file.
-/// @param initdbOptions ready for the command line, such as `--data-checksums`.
-/// @param hba lines for pg_hba.conf where `postgresql.pg_hba` has none.
+/// @param isThere whether the file has this section. As in Patroni, a member without it does not
+///     bootstrap a cluster.
+/// @param dynamic `bootstrap.dcs`, the initial content of the `config` key. It contains maps,
+///     lists, strings, booleans, longs and doubles, in the order of the file.
+/// @param initdbOptions options in command-line form, such as `--data-checksums`.
+/// @param hba the lines for `pg_hba.conf` if `postgresql.pg_hba` is not set.
 /// @param postBootstrap a command to run once on the new cluster.
-/// @param custom what makes the data directory; null for initdb.
+/// @param custom the method that creates the data directory; null for initdb.
 public record BootstrapSettings(
         boolean isThere,
         Map<String, Object> dynamic,
@@ -24,9 +24,9 @@ public record BootstrapSettings(
         @Nullable String postBootstrap,
         @Nullable CustomBootstrap custom) {
 
-    /// A database user to create.
+    /// A database role to create.
     ///
-    /// @param options of `CREATE ROLE`, such as `createdb`.
+    /// @param options the options of `CREATE ROLE`, such as `createdb`.
     public record User(String name, @Nullable Secret password, List<String> options) {
         public User {
             options = List.copyOf(options);

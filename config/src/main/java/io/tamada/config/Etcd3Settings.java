@@ -5,15 +5,15 @@ import io.tamada.core.net.HostPort;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The store: `etcd3` in the file.
+/// The section `etcd3`, which configures the connection to the DCS.
 ///
-/// @param hosts client endpoints; at least one where `search` has no domain.
-/// @param username null: no authentication.
-/// @param cacert path of the authorities' PEM file; null: the system's.
-/// @param cert path of the client certificate.
-/// @param key path of the client key; null where `cert` holds it too.
-/// @param search how others are found.
-/// @param byOlderName whether the section is `etcd`, which means etcd's older API to Patroni.
+/// @param hosts the client endpoints; at least one unless `search` has a domain.
+/// @param username null if no authentication is used.
+/// @param cacert the PEM file with the CA certificates; null for those of the system.
+/// @param cert the path of the client certificate.
+/// @param key the path of the client key; null if it is in `cert`.
+/// @param search how further endpoints are discovered.
+/// @param byOlderName whether the section is named `etcd`, which selects etcd's v2 API in Patroni.
 @RecordBuilder
 public record Etcd3Settings(
         List<HostPort> hosts,
@@ -27,16 +27,16 @@ public record Etcd3Settings(
         boolean byOlderName)
         implements Etcd3SettingsBuilder.With {
 
-    /// @param domain `srv`: has SRV records of etcd's endpoints.
-    /// @param suffix `srv_suffix`.
-    /// @param members whether etcd is asked for its other members: not behind a proxy.
+    /// @param domain the setting `srv`, a domain whose SRV records list etcd's endpoints.
+    /// @param suffix the setting `srv_suffix`.
+    /// @param members whether etcd is queried for its other members; false behind a proxy.
     public record Search(@Nullable String domain, @Nullable String suffix, boolean members) {
 
-        /// Only the endpoints that are named.
+        /// Disables discovery, so that only the configured endpoints are used.
         public static final Search NONE = new Search(null, null, false);
     }
 
-    /// How the endpoints are spoken to.
+    /// The protocol for connections to the endpoints.
     public enum Protocol {
         HTTP,
         HTTPS

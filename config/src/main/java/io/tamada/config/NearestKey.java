@@ -4,8 +4,8 @@ import io.tamada.core.text.Spelling;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the key that a mistyped one was meant to be: the known key at the smallest edit distance,
-/// unless even that is further away than a third of its letters.
+/// Finds the known key with the smallest edit distance to a mistyped key. There is no match if the
+/// distance exceeds both 2 and a third of the known key's length.
 final class NearestKey {
 
     private NearestKey() {}
@@ -23,7 +23,7 @@ final class NearestKey {
         return nearest != null && smallest <= Math.max(2, nearest.length() / 3) ? nearest : null;
     }
 
-    /// Whether one is the other with a slip of the hand, also where the words are short.
+    /// Whether one name is a likely typo of the other. Short names must have the same letters.
     static boolean isAlike(String a, String b) {
         return Spelling.distance(Spelling.letters(a), Spelling.letters(b))
                 <= (b.length() > 4 ? 2 : 0);

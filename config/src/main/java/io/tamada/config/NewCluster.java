@@ -4,16 +4,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a cluster begins with when `tamada setup`, `tamada node` or the demo creates it.
+/// The initial settings of a cluster that `tamada setup`, `tamada node` or the demo creates.
 ///
-/// @param ttl in seconds: a dead leader is replaced when its lease ends.
+/// @param ttl the lease duration in seconds. A failed leader is replaced when its lease expires.
 public record NewCluster(int ttl, Synchronous synchronous, boolean pooling) {
 
-    /// The shortest with room for a slow disk and an election in etcd;
-    /// docs/benchmarks.md has the measurement.
+    /// The shortest ttl that tolerates a slow disk and an etcd election. See docs/benchmarks.md for
+    /// the measurement.
     public static final int USUAL_TTL = 5;
 
-    /// For nodes on different continents.
+    /// The ttl for nodes on different continents.
     public static final int FAR_APART_TTL = 20;
 
     public static final int SHORTEST_TTL = 3;
@@ -21,7 +21,7 @@ public record NewCluster(int ttl, Synchronous synchronous, boolean pooling) {
 
     private static final int AMPLE_RETRY_TIMEOUT = 5;
 
-    /// Whom commits wait for.
+    /// The synchronous replication mode, which determines the standbys that commits wait for.
     public enum Synchronous {
         OFF,
         ON,
@@ -37,7 +37,7 @@ public record NewCluster(int ttl, Synchronous synchronous, boolean pooling) {
         return Math.min((ttl - loopWait()) / 2, Math.max(AMPLE_RETRY_TIMEOUT, loopWait()));
     }
 
-    /// The section `bootstrap` of a node's file.
+    /// Returns the section `bootstrap` for a node's configuration file.
     public Map<String, Object> bootstrap() {
         Map<String, Object> dynamic = new LinkedHashMap<>();
         dynamic.put("ttl", ttl);

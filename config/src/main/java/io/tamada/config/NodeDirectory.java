@@ -3,19 +3,21 @@ package io.tamada.config;
 import io.tamada.postgres.settings.PostgresSettings;
 import java.nio.file.Path;
 
-/// What a whole node keeps of itself beside its data directory, where no base backup copies it.
+/// The directory in which a node with managed etcd stores its own state. It is next to the data
+/// directory, so base backups do not copy it.
 public record NodeDirectory(Path path) {
 
     public static NodeDirectory of(Path dataDirectory) {
         return new NodeDirectory(PostgresSettings.beside(dataDirectory).resolve("node"));
     }
 
-    /// An empty file that lets this node begin the cluster. The node removes it once it has.
+    /// An empty file that allows this node to bootstrap the cluster. The node removes it
+    /// afterwards.
     public Path begin() {
         return path.resolve("begin");
     }
 
-    /// Where the node's certificates are.
+    /// The directory of the node's certificates.
     public Path tls() {
         return path.resolve("tls");
     }
@@ -25,7 +27,7 @@ public record NodeDirectory(Path path) {
         return tls().resolve("authority.pem");
     }
 
-    /// The section `etcd3` as it is now, for files that have none.
+    /// The file with the current `etcd3` section, which is used if the configuration has none.
     public Path etcdSection() {
         return path.resolve("etcd3.yml");
     }

@@ -3,8 +3,8 @@ package io.tamada.config;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What older Patronis have below `postgresql`, and Patroni still reads there: the member's `name`,
-/// and the users without `authentication` around them.
+/// Converts the legacy keys under `postgresql` that Patroni still accepts: the member's `name`, and
+/// roles that are not nested in `authentication`.
 final class OlderForms {
 
     private static final String POSTGRESQL = "postgresql";
@@ -12,7 +12,7 @@ final class OlderForms {
 
     private OlderForms() {}
 
-    /// The same settings in their places of today, each with the line that it was written on.
+    /// Moves legacy keys to their current locations. Each value keeps its original line number.
     static YamlValue.Mapping moved(YamlValue.Mapping tree) {
         if (!(tree.entries().get(POSTGRESQL) instanceof YamlValue.Mapping given)) {
             return tree;
@@ -30,7 +30,7 @@ final class OlderForms {
             move(server, "replication", users, "replication");
             move(server, "superuser", users, "superuser");
         }
-        // Its being there was the wish to use it.
+        // In the legacy format, the presence of this section enabled pg_rewind.
         if (server.get("pg_rewind") instanceof YamlValue.Mapping login) {
             server.putIfAbsent("use_pg_rewind", new YamlValue.Scalar(login.origin(), true, "true"));
             move(server, "pg_rewind", users, "superuser");
@@ -47,7 +47,7 @@ final class OlderForms {
         if (server.get(old) instanceof YamlValue.Mapping login) {
             server.remove(old);
             Map<String, YamlValue> entries = new LinkedHashMap<>(login.entries());
-            // It was once where standbys come from, which pg_hba says today.
+            // `network` used to specify the standbys' addresses, which pg_hba does today.
             entries.remove("network");
             users.putIfAbsent(user, new YamlValue.Mapping(login.origin(), entries));
         }

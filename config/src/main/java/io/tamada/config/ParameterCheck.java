@@ -2,9 +2,10 @@ package io.tamada.config;
 
 import java.util.Map;
 
-/// What can be said about PostgreSQL parameters without a server: names, and the least values of
-/// those that members must agree on (PostgreSQL manual, "Hot Standby", section Administrator's
-/// Overview; the minima are Patroni's). Everything else the server itself checks.
+/// Validates PostgreSQL parameters as far as possible without a server. It checks their names, and
+/// the minimum values of those that must match on all members (PostgreSQL manual, "Hot Standby",
+/// section Administrator's Overview; the minimums are Patroni's). The server checks everything
+/// else.
 final class ParameterCheck {
 
     private static final Map<String, Integer> MINIMUM =
@@ -44,7 +45,7 @@ final class ParameterCheck {
         }
     }
 
-    /// The value as it goes into postgresql.conf, unquoted.
+    /// Returns the value as it is written to `postgresql.conf`, without quotes.
     static String text(YamlValue.Scalar value) {
         return switch (value.value()) {
             case null -> "";

@@ -100,7 +100,7 @@ final class PostgresqlReader {
                                 && !option.startsWith(COMPRESSED_ON_ITS_WAY));
     }
 
-    /// Without `connect_address` Patroni publishes the first address it listens on.
+    /// Returns the default for `connect_address`. As in Patroni, it is the first listen address.
     private static HostPort local(PostgresqlSettings.Listen listen) {
         String first = listen.hosts().isEmpty() ? "" : listen.hosts().getFirst();
         boolean everywhere = first.matches("\\*|0\\.0\\.0\\.0|::|");

@@ -15,20 +15,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The local PostgreSQL: `postgresql` in the file.
+/// The section `postgresql`, which configures the local PostgreSQL instance.
 ///
-/// @param connectAddress what is published in the member key.
-/// @param proxyAddress of a connection pool beside the server; only published.
-/// @param binaryDirectory where the programs are; null means PATH.
-/// @param binaryNames other names of programs by their usual one.
-/// @param configDirectory of postgresql.conf; the data directory when absent.
-/// @param database the one the agent connects to.
-/// @param hba lines of pg_hba.conf; null when the file does not say.
-/// @param ident lines of pg_ident.conf; null when the file does not say.
-/// @param passfile where the password file is written; null means `pgpass` in the user's home.
-/// @param baseBackupOptions ready for the command line of pg_basebackup.
-/// @param customConf a file included in place of postgresql.base.conf.
-/// @param scripts the user's commands, without that of the bootstrap.
+/// @param connectAddress the address that is published in the member key.
+/// @param proxyAddress the address of an external connection pooler; it is only published.
+/// @param binaryDirectory the directory of the executables; null to search for it.
+/// @param binaryNames alternative names of executables, keyed by their standard names.
+/// @param configDirectory the directory of `postgresql.conf`; the data directory by default.
+/// @param database the database to which the agent connects.
+/// @param hba the lines of `pg_hba.conf`; null if the file does not set them.
+/// @param ident the lines of `pg_ident.conf`; null if the file does not set them.
+/// @param passfile where the password file is written; null for the default location.
+/// @param baseBackupOptions the options of pg_basebackup in command-line form.
+/// @param customConf a file that is included instead of `postgresql.base.conf`.
+/// @param scripts the user's commands, except for the bootstrap command.
 @RecordBuilder
 public record PostgresqlSettings(
         Listen listen,
@@ -63,11 +63,11 @@ public record PostgresqlSettings(
         }
     }
 
-    /// A database user the agent connects as.
+    /// A database role as which the agent connects.
     ///
-    /// @param username null means the name of the operating system's user.
-    /// @param tls libpq's connection parameters such as `sslmode`, by name.
-    /// @param sslPassword of the client key.
+    /// @param username null for the default, which for the superuser is the operating system user.
+    /// @param tls libpq's connection parameters, such as `sslmode`, by name.
+    /// @param sslPassword the password of the client key.
     public record Login(
             @Nullable String username,
             @Nullable Secret password,
@@ -78,14 +78,14 @@ public record PostgresqlSettings(
         }
     }
 
-    /// Dynamic settings that this member's file overrides; null where it does not.
+    /// The dynamic settings that this member's file overrides. A value is null if it is not set.
     public record Overrides(
             @Nullable Boolean usePgRewind,
             @Nullable Boolean removeDataDirectoryOnRewindFailure,
             @Nullable Boolean removeDataDirectoryOnDivergedTimelines) {}
 
-    /// Parameters that must be the same on all members or follow from other settings: Patroni
-    /// takes them from the dynamic configuration alone and passes over a member's own values.
+    /// The parameters that must be equal on all members or are derived from other settings. Patroni
+    /// reads them only from the dynamic configuration and ignores a member's own values.
     static final Set<String> CLUSTER_WIDE =
             Collections.unmodifiableSet(
                     new java.util.TreeSet<>(
@@ -115,10 +115,10 @@ public record PostgresqlSettings(
         baseBackupOptions = List.copyOf(baseBackupOptions);
     }
 
-    /// The dynamic settings with this member's own laid over them, as Patroni combines the two:
-    /// the file wins, except for `use_slots` and the parameters that are cluster-wide.
+    /// Merges this member's settings into the dynamic ones as Patroni does: the file takes
+    /// precedence, except for `use_slots` and the cluster-wide parameters.
     ///
-    /// @param remote whom the cluster follows; null for nobody.
+    /// @param remote the upstream of a standby cluster; null for any other cluster.
     public PostgresPart over(PostgresPart dynamic, @Nullable RemoteSource remote) {
         SortedMap<String, String> merged = new TreeMap<>(dynamic.parameters());
         parameters.forEach(
@@ -148,7 +148,8 @@ public record PostgresqlSettings(
                 .build();
     }
 
-    /// The server listens where it did until the agent is restarted.
+    /// Returns the settings after a reload. A new listen address takes effect only when the agent
+    /// restarts.
     PostgresqlSettings reloadedInto(PostgresqlSettings running) {
         return listen.equals(running.listen)
                 ? this

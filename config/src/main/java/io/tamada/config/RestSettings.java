@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The REST API: `restapi` in the file.
+/// The section `restapi`, which configures the REST API.
 ///
-/// @param listen `*` and `0.0.0.0` mean every address.
-/// @param connectAddress what is published in the member key; `listen` when absent.
-/// @param tls null without a certificate: plain HTTP.
-/// @param authentication who may use unsafe verbs; null means everybody.
-/// @param allowlist hosts, addresses or networks that may use unsafe verbs; empty means all.
-/// @param httpExtraHeaders headers on every answer.
-/// @param httpsExtraHeaders further headers where TLS is on.
+/// @param listen the listen address; `*` and `0.0.0.0` mean all addresses.
+/// @param connectAddress the address that is published in the member key; `listen` by default.
+/// @param tls null if there is no certificate, in which case the API uses plain HTTP.
+/// @param authentication the credentials for unsafe HTTP methods; null if none are required.
+/// @param allowlist the hosts, addresses or networks that may use unsafe methods; empty for all.
+/// @param httpExtraHeaders headers that are added to every response.
+/// @param httpsExtraHeaders further headers that are added if TLS is enabled.
 @RecordBuilder
 public record RestSettings(
         HostPort listen,
@@ -30,14 +30,14 @@ public record RestSettings(
         Map<String, String> httpsExtraHeaders)
         implements RestSettingsBuilder.With {
 
-    /// Whose client certificates are asked for.
+    /// Specifies which requests need a client certificate.
     public enum VerifyClient {
         NONE,
         OPTIONAL,
         REQUIRED
     }
 
-    /// Paths of PEM files.
+    /// The TLS settings. The files are in PEM format.
     public record Tls(
             String certfile,
             @Nullable String keyfile,
@@ -50,7 +50,7 @@ public record RestSettings(
 
     RestSettings reloadedInto(RestSettings running) {
         return with().listen(running.listen)
-                // It may follow from the other one.
+                // The connect address may be derived from the listen address.
                 .connectAddress(
                         listen.equals(running.listen) ? connectAddress : running.connectAddress)
                 .tls(running.tls)

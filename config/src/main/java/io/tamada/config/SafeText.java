@@ -3,17 +3,17 @@ package io.tamada.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a message may show of the user's own text: enough to find it, and never what is, or may
-/// hold, a secret. Messages go into logs.
+/// Prepares the user's input for error messages, which are written to logs. It shows enough to
+/// locate the input, but never text that is or may contain a secret.
 public final class SafeText {
 
-    /// Keys below which secrets stand, also where they are mistyped or in an older place.
+    /// Matches the keys that hold secrets, including mistyped keys and legacy locations.
     private static final Pattern SECRET_KEY =
             Pattern.compile(
                     "(?i)(^|.*\\.)(auth|users?|superuser|replication|rewind|pg_rewind|admin)(\\..*)?"
                             + "|.*(authenti|passw|passphrase|secret|token|credential).*");
 
-    /// Secrets in a text of another kind: `password=x`, `user:x@host`.
+    /// Matches secrets that are embedded in other text, such as `password=x` or `user:x@host`.
     private static final Pattern SECRET_TEXT =
             Pattern.compile(
                     "(?is).*(passw|passphrase|secret|token|credential|[^\\s/]:[^\\s/]*@).*");
@@ -37,14 +37,14 @@ public final class SafeText {
                         && SECRET_TEXT.matcher(shortened(text)).matches());
     }
 
-    /// A text in quotes, or only that there is one.
+    /// Returns the text in quotes, or a placeholder if it may contain a secret.
     public static String text(String text) {
         return SECRET_TEXT.matcher(shortened(text)).matches()
                 ? "text that may hold a password"
                 : "'" + printable(text) + "'";
     }
 
-    /// On one line, with a name for each character that nobody would see.
+    /// Returns the text on one line, with an escape sequence for each invisible character.
     static String printable(String text) {
         Matcher invisible = INVISIBLE.matcher(shortened(text));
         return invisible.replaceAll(

@@ -6,14 +6,14 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A value that is never shown: not in a log, not in an error, not in a debugger's summary.
+/// A value that must not appear in a log, an error message or a debugger's summary.
 ///
-/// @param reveal the value itself, for the one place that sends it.
+/// @param reveal the plain value, for the code that has to send it.
 public record Secret(String reveal) {
 
-    /// Another secret that follows from this one, and does not lead back.
+    /// Derives another secret from this one with a one-way function.
     ///
-    /// @param purpose in words; each has a secret of its own.
+    /// @param purpose a label; each purpose yields a different secret.
     public Secret derived(String purpose) {
         if (reveal.isEmpty()) {
             return this;

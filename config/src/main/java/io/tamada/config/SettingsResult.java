@@ -2,8 +2,8 @@ package io.tamada.config;
 
 import java.util.List;
 
-/// What reading the settings gave. Each text is one line for the operator: place, key, what was
-/// found, what was expected.
+/// The result of reading the settings. Each error or warning is one line for the operator that
+/// gives the location, the key, what was found and what was expected.
 public sealed interface SettingsResult {
 
     List<String> warnings();

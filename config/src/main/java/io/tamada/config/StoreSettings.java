@@ -23,11 +23,11 @@ public record StoreSettings(
         RestSettings.@Nullable Credentials authentication,
         Tls tls) {
 
-    /// @param authorities PEM file that the members' certificates are checked against; null for
-    ///     the usual ones.
-    /// @param certificate PEM file of the client certificate to show; null for none.
-    /// @param key its key; null where that is in the same file.
-    /// @param isInsecure whether the members' certificates are not checked at all.
+    /// @param authorities the PEM file with the CA certificates that verify the members; null for
+    ///     the default ones.
+    /// @param certificate the PEM file with the client certificate; null if there is none.
+    /// @param key the client key; null if it is in the certificate's file.
+    /// @param isInsecure whether verification of the members' certificates is disabled.
     public record Tls(
             @Nullable String authorities,
             @Nullable String certificate,

@@ -4,12 +4,12 @@ import io.tamada.core.fencing.FencingStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What Patroni has no word for: `tamada` in the file.
+/// The section `tamada`, which holds the settings that Patroni does not have.
 ///
-/// @param guard whether the process outside the virtual machine is wanted that ends the server
-///     when the lease runs out; `automatic` when it is not said.
-/// @param node null where this machine is no whole node.
-/// @param joins whether it is for another node to create the cluster.
+/// @param guard the mode of the guard, the process outside the JVM that stops the server when the
+///     lease expires; `automatic` by default.
+/// @param node null if the section `tamada.node` is absent.
+/// @param joins whether this node joins a cluster that another node bootstraps.
 public record TamadaSettings(
         FencingStatus.Mode guard,
         @Nullable Node node,
@@ -21,13 +21,13 @@ public record TamadaSettings(
         return new TamadaSettings(guard, node, joins, others, pooler);
     }
 
-    /// This machine is a whole node: it looks after its certificates, and after etcd where the file
-    /// names none.
+    /// The section `tamada.node`. With it, the node manages its own certificates, and also runs
+    /// etcd if the file configures none.
     ///
-    /// @param secret proves that a node belongs to the cluster.
-    /// @param hosts where other nodes may be; one that answers is enough.
-    /// @param vote whether it may have a member of etcd.
-    /// @param runsEtcd whether the nodes have an etcd of their own.
+    /// @param secret the secret that proves that a node belongs to the cluster.
+    /// @param hosts the seed list of other nodes; one reachable node is enough.
+    /// @param vote whether this node may run an etcd member.
+    /// @param runsEtcd whether the cluster uses managed etcd.
     public record Node(
             Secret secret,
             List<String> hosts,
@@ -43,7 +43,7 @@ public record TamadaSettings(
         }
     }
 
-    /// Whether `etcd3` is what the nodes say themselves, and changes with them.
+    /// Whether `etcd3` is derived from the managed etcd and changes with its membership.
     boolean followsEtcd() {
         return node != null && node.runsEtcd();
     }

@@ -7,15 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A text file as people's editors and shells save it: in UTF-8, or in UTF-16 where a mark at its
-/// beginning says so. The mark is no part of the text.
+/// Reads text files as editors and shells save them: in UTF-8, or in UTF-16 if a byte order mark
+/// indicates it. The mark is removed from the text.
 public final class TextFile {
 
     private static final char MARK = '\uFEFF';
 
     private TextFile() {}
 
-    /// @throws java.nio.charset.CharacterCodingException where it is no text.
+    /// @throws java.nio.charset.CharacterCodingException if the file is not valid text.
     public static String read(Path path) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         Charset charset = StandardCharsets.UTF_8;

@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Command line options of a PostgreSQL program as Patroni takes them: a list of names, of
-/// `name=value`, and of single `name: value` pairs, or one mapping.
+/// Reads the command-line options of a PostgreSQL tool in the forms that Patroni accepts: a
+/// mapping, or a list whose items are a name, `name=value` or a single `name: value` pair.
 final class ToolOptions {
 
     private ToolOptions() {}
 
-    /// Options in the form `--name` or `--name=value`.
+    /// Returns the options in the form `--name` or `--name=value`.
     ///
-    /// @param reserved names that the agent sets itself.
+    /// @param reserved the names of the options that the agent sets itself.
     static List<String> read(Section section, String key, Set<String> reserved) {
         return read(section, key, option -> reserved.contains(nameOf(option)));
     }
@@ -24,7 +24,8 @@ final class ToolOptions {
         return value < 0 ? option : option.substring(0, value);
     }
 
-    /// @param reserved says of `name` or `name=value` whether the agent sets it itself.
+    /// @param reserved tests whether the agent itself sets an option, given as `name` or
+    ///     `name=value`.
     static List<String> read(Section section, String key, Predicate<String> reserved) {
         List<String> options = new ArrayList<>();
         switch (section.value(key)) {

@@ -2,17 +2,17 @@ package io.tamada.config;
 
 import io.tamada.core.fencing.FencingStatus.Mode;
 
-/// The kernel watchdog: `watchdog` in the file.
+/// The section `watchdog`, which configures the kernel watchdog.
 ///
-/// @param safetyMarginSeconds between the watchdog's reset and the end of the lease; -1 means
+/// @param safetyMarginSeconds the time from the watchdog's reset to the lease's expiry; -1 means
 ///     half the ttl.
 public record WatchdogSettings(Mode mode, Driver driver, String device, int safetyMarginSeconds) {
 
-    /// What stands at `device`.
+    /// The kind of file that `device` names.
     public enum Driver {
-        /// A watchdog of the kernel.
+        /// A kernel watchdog device.
         DEFAULT,
-        /// A named pipe, for trying out.
+        /// A named pipe, for testing.
         TESTING
     }
 }

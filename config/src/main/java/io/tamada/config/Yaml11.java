@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The meaning of an unquoted scalar by YAML 1.1 (<https://yaml.org/type/>), which is how Patroni
-/// reads its files: `on` and `yes` are booleans, `0600` is octal, `1:30` is ninety.
+/// Resolves unquoted scalars according to YAML 1.1 (<https://yaml.org/type/>), as Patroni does:
+/// `on` and `yes` are booleans, `0600` is octal, and `1:30` is 90.
 final class Yaml11 {
 
     private static final Map<String, Boolean> TRUTH =
@@ -21,7 +21,7 @@ final class Yaml11 {
 
     private Yaml11() {}
 
-    /// Null, Boolean, Long, BigInteger, Double or String.
+    /// Returns null, or a Boolean, Long, BigInteger, Double or String.
     static @Nullable Object resolve(String text) {
         if (text.isEmpty() || text.equals("~")) {
             return null;
@@ -42,7 +42,7 @@ final class Yaml11 {
         return text;
     }
 
-    /// YAML 1.1 knows `yes`, `Yes` and `YES`, but not `yEs`.
+    /// YAML 1.1 accepts `yes`, `Yes` and `YES`, but not `yEs`.
     private static boolean isOneCase(String text) {
         String rest = text.substring(1);
         return rest.equals(lower(rest)) || text.equals(text.toUpperCase(java.util.Locale.ROOT));

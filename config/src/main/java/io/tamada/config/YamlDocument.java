@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Any YAML text, as an operator types it, in the values that Patroni reads from it.
+/// Parses arbitrary YAML from an operator into the same values that Patroni would read.
 public final class YamlDocument {
 
     private YamlDocument() {}
 
-    /// What was read, or what is wrong with it.
+    /// The parsed value or the errors.
     public sealed interface Result {
 
         /// @param value a map with text keys, a list, text, a number, a boolean, or null.
@@ -20,7 +20,7 @@ public final class YamlDocument {
         record Refused(List<String> errors) implements Result {}
     }
 
-    /// @param source what errors call the text.
+    /// @param source the name of the text in error messages.
     public static Result parse(String text, String source) {
         if (text.isBlank()) {
             return new Result.Read(null);
@@ -32,12 +32,13 @@ public final class YamlDocument {
                 : new Result.Read(plain(value));
     }
 
-    /// What the `PATRONI_*` variables say, as a tree of settings.
+    /// Returns the settings from the environment variables as a tree.
     public static Map<String, Object> ofEnvironment(Map<String, String> environment) {
         return YamlValue.plainMap(new Environment(new Problems()).read(environment));
     }
 
-    /// Unlike in an agent's file a null stays: in a change it takes a setting away.
+    /// Nulls are preserved, unlike in an agent's file, because a null in a change removes a
+    /// setting.
     private static @Nullable Object plain(YamlValue value) {
         return switch (value) {
             case YamlValue.Scalar scalar -> scalar.value();

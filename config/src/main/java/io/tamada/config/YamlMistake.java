@@ -7,15 +7,16 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/// Why a text is no YAML, in words for whoever wrote it. The parser's own words are not for people,
-/// name the line where it gave up, and quote the text, which may be a password.
+/// Describes a YAML syntax error for the author of the text. The parser's own messages are hard to
+/// understand, name the line where parsing stopped, and quote the text, which may be a password.
 ///
-/// @param line where the mistake is, from 1.
+/// @param line the line of the error, starting at 1.
 record YamlMistake(int line, String found, String expected) {
 
     private static final String SPECIAL = "!&*%@`|>";
 
-    /// Blanks that are none to YAML, outside of quotes and comments.
+    /// Matches Unicode spaces that YAML does not treat as white space. They are searched for
+    /// outside quotes and comments.
     private static final Pattern OTHER_BLANK =
             Pattern.compile("[\\u00A0\\u1680\\u2000-\\u200D\\u202F\\u205F\\u2060\\u3000\\uFEFF]");
 
@@ -23,7 +24,7 @@ record YamlMistake(int line, String found, String expected) {
 
     private static final Pattern TEMPLATE = Pattern.compile("\\{\\{|\\{%|<%");
 
-    /// What stands before a value: dashes of a list and a key.
+    /// Matches the list dashes and the key that precede a value.
     private static final Pattern BEFORE_VALUE =
             Pattern.compile("^\\s*(-\\s+)*([^\\s:'\"{}\\[\\],]+\\s*:\\s+)?");
 
@@ -68,7 +69,7 @@ record YamlMistake(int line, String found, String expected) {
                 return needsQuotes(i + 1, first);
             }
         }
-        // Inside of { } and [ ].
+        // The special character may be inside a flow collection, { } or [ ].
         int there = marked.getProblemMark().map(YamlMistake::character).orElse((int) ' ');
         if (SPECIAL.indexOf(there) >= 0) {
             return needsQuotes(at + 1, (char) there);
@@ -133,7 +134,7 @@ record YamlMistake(int line, String found, String expected) {
                 line, "a line that has no colon with a blank behind it", "key: value");
     }
 
-    /// The parser gives up behind the last line where something has no end.
+    /// For an unterminated construct, the parser reports a position after the last line.
     private static int line(Mark mark, List<String> lines) {
         return Math.max(0, Math.min(mark.getLine(), lines.size() - 1));
     }

@@ -28,12 +28,12 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.Schema;
 
-/// Reads YAML text into a tree that knows its lines. Syntax errors become problems; the text of
-/// the file is never quoted in them, because the line at fault may hold a password.
+/// Parses YAML into a tree with line numbers, and records syntax errors as problems. The messages
+/// never quote the file, because the faulty line may contain a password.
 final class YamlReader {
 
-    /// A settings file is a few kilobytes; the bound keeps a wrong path (a log, a disk) from
-    /// filling the memory.
+    /// A configuration file has a few kilobytes. The limit prevents a wrong path, such as a log
+    /// file, from exhausting the memory.
     private static final long MAXIMUM_FILE_BYTES = 4L * 1024 * 1024;
 
     private static final int MAXIMUM_DEPTH = 50;
@@ -56,8 +56,9 @@ final class YamlReader {
         this.problems = problems;
     }
 
-    /// A file, or a directory whose `*.yml` and `*.yaml` files are laid over each other in the
-    /// order of their names, as Patroni does. Null when a problem was reported.
+    /// Reads a file or a directory. As in Patroni, the `*.yml` and `*.yaml` files of a directory
+    /// are merged in the order of their names. Returns null if nothing could be read; the problem
+    /// has then been recorded.
     YamlValue.@Nullable Mapping file(Path path) {
         if (!Files.isDirectory(path)) {
             return oneFile(path);
@@ -125,7 +126,7 @@ final class YamlReader {
                         + " can read");
     }
 
-    /// A whole document. Null when a problem was reported.
+    /// Parses a document that must be a mapping. Otherwise it records a problem and returns null.
     YamlValue.@Nullable Mapping text(String text, String source) {
         YamlValue value = value(text, source, null);
         if (value instanceof YamlValue.Mapping mapping) {
@@ -137,8 +138,7 @@ final class YamlReader {
         return null;
     }
 
-    /// Any YAML text. With an `at`, every value in it carries that origin instead of its own
-    /// line.
+    /// Parses any YAML text. If `at` is given, it is the origin of every value instead of its line.
     @Nullable YamlValue value(String text, String source, @Nullable Origin at) {
         LoadSettings settings =
                 LoadSettings.builder()
@@ -168,7 +168,7 @@ final class YamlReader {
         return null;
     }
 
-    /// Leaves a mark where the text has no tag of its own: what it means is up to [Yaml11].
+    /// Marks scalars that have no explicit tag, so that [Yaml11] can resolve them.
     private static final class Untagged implements Schema {
 
         static final Tag NONE = new Tag("none");
@@ -189,7 +189,8 @@ final class YamlReader {
         private final String source;
         private final @Nullable Origin at;
 
-        /// Nobody knows what they stand for, so anything else said of those values is a guess.
+        /// Whether an unknown tag was found. Such values cannot be interpreted, so they are not
+        /// validated.
         private boolean hasForeignTags;
 
         Tree(String source, @Nullable Origin at) {
@@ -219,7 +220,7 @@ final class YamlReader {
             };
         }
 
-        /// Not shown: it may be the beginning of a password.
+        /// Reports an unknown tag without quoting it, because it may be the start of a password.
         private void foreignTag(Node node, Origin origin, String path) {
             hasForeignTags = true;
             if (node instanceof ScalarNode scalar && scalar.getValue().isEmpty()) {
@@ -254,7 +255,8 @@ final class YamlReader {
                 if (tuple.getValueNode() instanceof ScalarNode none
                         && none.getValue().isEmpty()
                         && name.matches("[A-Za-z_][\\w.-]*[:=].+")) {
-                    // {user: a, password:b}: its value would be lost, and the key hold a password.
+                    // In {user: a, password:b}, the value would be lost and the key would contain a
+                    // password.
                     String word = name.replaceFirst("[:=].*", "");
                     problems.error(
                             here,
@@ -283,7 +285,7 @@ final class YamlReader {
             return new YamlValue.Mapping(origin, entries);
         }
 
-        /// The merge key `<<` of YAML 1.1: earlier sources win over later ones.
+        /// Applies the YAML 1.1 merge key `<<`. Earlier sources take precedence over later ones.
         private void merge(YamlValue value, Map<String, YamlValue> into) {
             switch (value) {
                 case YamlValue.Mapping mapping -> mapping.entries().forEach(into::putIfAbsent);

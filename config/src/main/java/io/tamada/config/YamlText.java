@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Writes values as YAML 1.1 in the layout that scripts know from Patroni: keys in order, blocks,
-/// lists not indented, and quotes only where the text would be read as something else.
+/// Writes YAML 1.1 in Patroni's layout, which scripts rely on: sorted keys, block style, unindented
+/// lists, and quotes only where a string would otherwise be read as something else.
 ///
-/// Values are maps with text keys, lists, text, numbers, booleans and null.
+/// A value is a map with string keys, a list, a string, a number, a boolean or null.
 public final class YamlText {
 
     private YamlText() {}
 
-    /// One block, each line ended.
+    /// Writes the value in block style. Every line ends with a line break.
     public static String block(@Nullable Object value) {
         StringBuilder text = new StringBuilder();
         if (isEmptyOrScalar(value)) {
@@ -24,7 +24,7 @@ public final class YamlText {
         return text.toString();
     }
 
-    /// One line, as in `{a: 1, b: true}`.
+    /// Writes the value on one line in flow style, as in `{a: 1, b: true}`.
     public static String flow(@Nullable Object value) {
         return switch (value) {
             case null -> "null";

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A YAML document as a tree in which every value knows where it came from.
+/// A node of a YAML document. Every node records where it was written.
 sealed interface YamlValue {
 
     Origin origin();
 
-    /// What an error says was found. It never shows the value of a secret: callers that expect
-    /// one ask for [#kind()] instead.
+    /// Describes the value for an error message. It includes the content, so callers that expect a
+    /// secret must use [#kind()] instead.
     String found();
 
     String kind();
 
-    /// A leaf.
+    /// A single value.
     ///
     /// @param value null, Boolean, Long, BigInteger, Double or String, as Patroni reads it.
-    /// @param text as it was written.
+    /// @param text the value as it was written.
     record Scalar(Origin origin, @Nullable Object value, String text) implements YamlValue {
 
         @Override
@@ -76,8 +76,8 @@ sealed interface YamlValue {
             return "a mapping";
         }
 
-        /// This mapping with another laid over it: mappings merge, everything else is replaced,
-        /// and an explicit null takes the key away, as Patroni merges its sources.
+        /// Returns this mapping overridden by another, as Patroni merges its sources. Mappings are
+        /// merged, other values are replaced, and an explicit null removes the key.
         Mapping overlaidWith(Mapping over) {
             Map<String, YamlValue> merged = new LinkedHashMap<>(entries);
             for (Map.Entry<String, YamlValue> entry : over.entries.entrySet()) {
@@ -95,8 +95,8 @@ sealed interface YamlValue {
         }
     }
 
-    /// The plain Java form for a JSON document: maps, lists and scalars. Keys without a value are
-    /// left out: in the dynamic configuration a null means "remove".
+    /// Converts a value to plain maps, lists and scalars for a JSON document. Keys without a value
+    /// are omitted, because a null in the dynamic configuration means "remove".
     static @Nullable Object plain(YamlValue value) {
         return switch (value) {
             case Scalar scalar -> scalar.value();

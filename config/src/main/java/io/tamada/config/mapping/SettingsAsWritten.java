@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A dynamic configuration, and which of its settings no agent would use as they are written.
+/// A parsed dynamic configuration, with errors for the settings that no agent would use as written.
 ///
-/// @param config null when the text is no JSON object.
-/// @param mistakes a sentence for each of those settings.
+/// @param config null if the text is not a JSON object.
+/// @param mistakes a message for each of those settings.
 public record SettingsAsWritten(@Nullable ClusterConfig config, List<String> mistakes) {
 
     private record Wrong(List<String> mistakes) implements Warnings {

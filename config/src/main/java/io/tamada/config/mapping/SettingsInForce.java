@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The settings as they count at this moment: the file's, and under them what the dynamic
-/// configuration says of the same matters.
+/// The currently effective settings: those of the file, with the dynamic configuration supplying
+/// the values that the file omits.
 public final class SettingsInForce implements Supplier<AgentSettings> {
 
     private static final Logger LOG = LoggerFactory.getLogger(SettingsInForce.class);
@@ -33,7 +33,7 @@ public final class SettingsInForce implements Supplier<AgentSettings> {
         inForce = file.over(dynamic);
     }
 
-    /// Lays the file's settings over a dynamic configuration that was read.
+    /// Applies the file's overrides to a dynamic configuration, and updates the effective settings.
     public synchronized ClusterConfig over(ClusterConfig config) {
         if (!config.json().equals(json)) {
             json = config.json();

@@ -23,11 +23,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// From the words of a Patroni YAML file to what each part of the agent wants to know. Pure, but
-/// for the user's name that stands in for an absent superuser.
+/// Converts the settings of a Patroni YAML file to the types that the agent's components use. The
+/// functions are pure, except that the operating system user is the default superuser.
 public final class SettingsMapping {
 
-    /// The Patroni version whose documents and rules this agent speaks.
+    /// The Patroni version whose documents and rules this agent implements.
     static final String PATRONI_VERSION = "4.1.0";
 
     private SettingsMapping() {}
@@ -54,9 +54,10 @@ public final class SettingsMapping {
                 settings.bootstrap().isThere() && !settings.tamada().joins());
     }
 
-    /// As Patroni's agents do: where certificates are asked for and `ctl` names none, the API's own
-    /// is shown. With `verify_client: optional` too, where Patroni lets nobody change anything
-    /// without.
+    /// Returns the TLS settings for requests to other members. As in Patroni, the REST API's own
+    /// certificate is presented if client certificates are verified and `ctl` configures none. This
+    /// includes `verify_client: optional`, with which Patroni requires a certificate for every
+    /// change.
     public static PeerTls peers(AgentSettings settings) {
         var ctl = settings.ctl();
         var rest = settings.rest().tls();
@@ -144,8 +145,8 @@ public final class SettingsMapping {
                 PATRONI_VERSION);
     }
 
-    /// @param live the settings as they are now.
-    /// @param binaryDirectory where the PostgreSQL programs were found.
+    /// @param live supplies the current settings.
+    /// @param binaryDirectory the directory in which the PostgreSQL binaries were found.
     public static PostgresSettings postgres(Supplier<AgentSettings> live, Path binaryDirectory) {
         AgentSettings settings = live.get();
         PostgresqlSettings postgresql = settings.postgresql();
@@ -157,8 +158,9 @@ public final class SettingsMapping {
                     new PostgresSettings.BootstrapUser(
                             user.name(), reveal(user.password()), user.options()));
         }
-        // The loop lays the file's own parameters and lines over the dynamic ones at every turn, so
-        // that a reload counts; in these settings they would be those of the start for ever.
+        // The file's parameters and pg_hba lines are omitted here, where they would keep their
+        // startup values. The HA loop merges them into the dynamic ones in every cycle, so that a
+        // reload takes effect.
         PostgresSettings mapped =
                 PostgresSettings.of(
                                 settings.scope(),
@@ -173,8 +175,8 @@ public final class SettingsMapping {
                                 new PostgresSettings.Binaries(
                                         binaryDirectory, postgresql.binaryNames()),
                                 () -> reloaded(live.get().postgresql()))
-                        // Users who have clients come by socket have replication come by it, too,
-                        // and often no line in pg_hba for replication over TCP from this machine.
+                        // Users who connect through a Unix socket also replicate through it, and
+                        // often have no pg_hba line for local replication over TCP.
                         .withLocalAccess(
                                 new PostgresSettings.LocalAccess(
                                         postgresql.useUnixSocket(),
@@ -191,7 +193,7 @@ public final class SettingsMapping {
         return postgresql.passfile() == null ? mapped : mapped.withPgpass(postgresql.passfile());
     }
 
-    /// The user's commands, as they are in the file now.
+    /// Returns the user's commands from the current settings.
     public static Scripts scripts(AgentSettings settings) {
         return settings.postgresql().scripts().with(settings.bootstrap().custom());
     }

@@ -1,4 +1,4 @@
-/// Loads TLS certificates and keys from PEM files, for the server and for requests to peers.
+/// Translates the OpenSSL cipher list of the REST API to the names that the JVM uses.
 @NullMarked
 package io.tamada.rest.tls;
 
