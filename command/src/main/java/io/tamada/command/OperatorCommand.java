@@ -13,7 +13,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// A command about a cluster: failures are sentences on standard error, never a stack trace.
+/// The base class of the commands that act on a cluster. It reports a failure as a message on
+/// standard error, never as a stack trace.
 public abstract class OperatorCommand implements Callable<Integer> {
 
     public static final String STANDARD_INPUT = "-";
@@ -22,7 +23,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     private @Nullable Dialogue dialogue;
 
-    /// Its own options of where the cluster is.
+    /// Returns the command's own options for locating the cluster.
     public abstract StoreOptions place();
 
     public abstract void run(StoreOptions store) throws StoreOptions.Failure;
@@ -69,8 +70,8 @@ public abstract class OperatorCommand implements Callable<Integer> {
         }
     }
 
-    /// Questions, answered on standard input. There is one reader of it: what it has read ahead
-    /// belongs to the next question.
+    /// Returns the prompter for standard input. There is only one, because the input that it has
+    /// buffered belongs to the next prompt.
     public Dialogue dialogue() {
         if (dialogue == null) {
             PrintWriter out =
@@ -86,9 +87,9 @@ public abstract class OperatorCommand implements Callable<Integer> {
         return dialogue;
     }
 
-    /// What a file holds, or, for `-`, standard input.
+    /// Reads a file, or standard input if the name is `-`.
     ///
-    /// @param kind of file that was expected.
+    /// @param kind the expected kind of file, for the error message.
     public static String text(String name, String kind) throws StoreOptions.Failure {
         try {
             return name.equals(STANDARD_INPUT)

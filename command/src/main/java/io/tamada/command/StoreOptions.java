@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Where a command finds the cluster: the options of every command that reads the store.
+/// The options that locate the cluster, shared by all commands that read the DCS.
 public final class StoreOptions {
 
-    /// Where `tamada setup` writes as root.
+    /// The file that `tamada setup` writes when it runs as root.
     public static final Path MACHINES_FILE = Path.of("/etc/tamada/tamada.yml");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -47,7 +47,7 @@ public final class StoreOptions {
             description = "Do not check the certificates of the members' API.")
     private boolean insecure;
 
-    /// Ends the command with a sentence for people and an exit code.
+    /// Aborts the command with an error message and an exit code.
     public static final class Failure extends Exception {
 
         private static final long serialVersionUID = 1;
@@ -67,18 +67,18 @@ public final class StoreOptions {
             this.isOfStore = isOfStore;
         }
 
-        /// The store does not answer; a command may do without.
+        /// Creates the failure for an unreachable DCS, from which some commands can recover.
         public static Failure ofStore(String message) {
             return new Failure(1, message, false, true);
         }
 
-        /// One whose sentence stands without `Error:` before it.
+        /// Creates a failure whose message is printed without the prefix `Error:`.
         public static Failure bare(int code, String message) {
             return new Failure(code, message, true, false);
         }
     }
 
-    /// One cluster as it is in the store.
+    /// The state of one cluster as read from the DCS.
     public record Cluster(String scope, ControlStore.Sight.Seen seen) {
 
         public ClusterView view() {
@@ -93,7 +93,7 @@ public final class StoreOptions {
         return options;
     }
 
-    /// Options of the program itself, before the command's name, count where the command has none.
+    /// Fills in the options that the command lacks from those given before the command's name.
     public StoreOptions or(StoreOptions outer) {
         file = file == null ? outer.file : file;
         store = store == null ? outer.store : store;
@@ -115,8 +115,7 @@ public final class StoreOptions {
         };
     }
 
-    /// Whether nobody has said anything of a store, neither here nor in a file nor in the
-    /// environment.
+    /// Whether no DCS is configured at all, by an option, a file or the environment.
     private boolean hasNothing(List<String> errors) {
         return place() == null
                 && url() == null
@@ -124,8 +123,8 @@ public final class StoreOptions {
                         .allMatch(error -> error.startsWith("environment: etcd3: found nothing"));
     }
 
-    /// What reading the file as an agent's gives; null when there is no file, or when it names
-    /// neither a member nor its data, as patronictl's does not.
+    /// Reads the file as an agent's configuration. Returns null if there is no file, or if it has
+    /// neither a member name nor a data directory, as is the case for patronictl's file.
     public @Nullable SettingsResult agentFile() {
         Path place = place();
         if (place == null) {
@@ -145,12 +144,12 @@ public final class StoreOptions {
         return store != null || named == null || named.isEmpty() ? store : named;
     }
 
-    /// The settings of the agent whose file this is; null when it is none's.
+    /// Returns the agent's settings, or null if the file is not a valid agent configuration.
     public @Nullable AgentSettings agent() {
         return agentFile() instanceof SettingsResult.Loaded(var loaded, _) ? loaded : null;
     }
 
-    /// The same, for commands that act on the agent of this machine.
+    /// Returns the agent's settings or fails. Commands that act on the local agent use this.
     public AgentSettings requireAgent() throws Failure {
         return switch (agentFile()) {
             case SettingsResult.Loaded(var loaded, _) -> loaded;
@@ -163,7 +162,7 @@ public final class StoreOptions {
         };
     }
 
-    /// The file that counts; null for none.
+    /// Returns the configuration file to use, or null if there is none.
     public @Nullable Path place() {
         if (file != null) {
             return file;
@@ -178,7 +177,7 @@ public final class StoreOptions {
                 .orElse(null);
     }
 
-    /// Where `tamada setup` writes without root.
+    /// Returns the file that `tamada setup` writes when it does not run as root.
     public static Path usersFile() {
         return Path.of(System.getProperty("user.home", "/"), ".config/tamada/tamada.yml");
     }
@@ -187,7 +186,7 @@ public final class StoreOptions {
         return Path.of(System.getProperty("user.home", "/"), ".config/patroni/patronictl.yaml");
     }
 
-    /// The name of the cluster that is meant.
+    /// Returns the name of the cluster, from the argument or else from the configuration.
     public static String scope(@Nullable String named, StoreSettings settings) throws Failure {
         String scope = named == null ? settings.scope() : named;
         if (scope == null) {
@@ -199,7 +198,7 @@ public final class StoreOptions {
         return scope;
     }
 
-    /// Reads each of the clusters, linearizably.
+    /// Reads each of the clusters with a linearizable read.
     public static List<Cluster> read(StoreSettings settings, List<String> scopes) throws Failure {
         try (EtcdConnection etcd = open(settings)) {
             List<Cluster> clusters = new ArrayList<>();
@@ -215,12 +214,12 @@ public final class StoreOptions {
         }
     }
 
-    /// Reads one cluster, linearizably.
+    /// Reads one cluster with a linearizable read.
     public static Cluster read(StoreSettings settings, String scope) throws Failure {
         return read(settings, List.of(scope)).getFirst();
     }
 
-    /// Does something with the store of one cluster.
+    /// Connects to the DCS, runs a request for one cluster and closes the connection.
     public static <T> T ask(
             StoreSettings settings, String scope, Function<PatroniControlStore, T> request)
             throws Failure {
@@ -229,7 +228,7 @@ public final class StoreOptions {
         }
     }
 
-    /// Ends the command when a change was not made, or may not have been.
+    /// Aborts the command if a write was refused or its result is unknown.
     public static void require(WriteOutcome outcome) throws Failure {
         switch (outcome) {
             case WriteOutcome.Done() -> {}
