@@ -6,14 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Asks web servers, each once and all at the same time, and leaves their answers as they are.
+/// Sends one request to each of several HTTP servers in parallel, and returns the responses without
+/// interpreting them.
 public final class WebQuestions {
 
     public sealed interface Outcome {
 
         record Said(int status, String body) implements Outcome {}
 
-        /// @param reason in words for people.
+        /// @param reason a message for the operator.
         record Nothing(String reason) implements Outcome {}
     }
 
@@ -34,17 +35,17 @@ public final class WebQuestions {
 
     private final PeerRound round;
 
-    /// For servers that are no members of ours.
+    /// Creates a client for servers that are not cluster members.
     public WebQuestions() {
         this.round = new PeerRound(null);
     }
 
-    /// For members.
+    /// Creates a client for cluster members.
     public WebQuestions(PeerTls tls) {
         this.round = new PeerRound(tls);
     }
 
-    /// Passes an operator's command on to a member, with the operator's own credentials.
+    /// Forwards an operator's command to a member, with the operator's own credentials.
     public Outcome post(
             String apiUrl,
             String path,
@@ -59,7 +60,7 @@ public final class WebQuestions {
                 .getFirst();
     }
 
-    /// Sends one command to all these members; one outcome for each, in their order.
+    /// Sends one command to all the members, and returns one result for each, in the same order.
     public List<Outcome> post(
             List<Member> members,
             String path,
@@ -80,7 +81,7 @@ public final class WebQuestions {
                 READING);
     }
 
-    /// @param urls with path and query; one outcome for each, in their order.
+    /// Returns one result for each URL, in the same order. The URLs include the path and the query.
     public List<Outcome> get(List<String> urls, Duration timeout) {
         List<PeerRound.Target> targets = new ArrayList<>(urls.size());
         urls.forEach(url -> targets.add(new PeerRound.Target("web", url)));
