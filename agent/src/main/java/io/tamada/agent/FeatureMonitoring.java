@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.tamada.agent.feature.FeatureHost;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
@@ -72,7 +73,7 @@ final class FeatureMonitoring implements Monitoring {
     }
 
     @Override
-    public String meters() {
+    public List<MetricSnapshot> meters() {
         return features.metrics();
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.tamada.core.loop.Snapshot;
 import java.net.InetAddress;
 import java.util.List;
@@ -23,8 +24,8 @@ public interface Monitoring {
     /// Null until the events have been read.
     @Nullable Past past();
 
-    /// Further metrics, in Prometheus' text format.
-    String meters();
+    /// Returns the metrics of the features.
+    List<MetricSnapshot> meters();
 
     /// The whole cluster for the dashboard, as JSON.
     ///

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.tamada.core.loop.Snapshot;
 import java.net.InetAddress;
 import java.util.List;
@@ -28,8 +29,8 @@ public final class FakeMonitoring implements Monitoring {
     }
 
     @Override
-    public String meters() {
-        return "";
+    public List<MetricSnapshot> meters() {
+        return List.of();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.tamada.agent.feature;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tamada.agent.feature.FeatureMailbox.CloseDelivery;
 import io.tamada.agent.feature.FeatureMailbox.Delivery;
 import io.tamada.agent.feature.FeatureMailbox.EventDelivery;
@@ -31,7 +33,6 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs all features of the agent. No method of this class executes code of a feature on the
@@ -163,10 +164,9 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
                 finding.cure());
     }
 
-    /// Returns the features' metrics in the text format of Prometheus. The metrics of a feature
-    /// that throws or hangs are omitted.
-    public String metrics() {
-        List<PendingCall<String>> pending =
+    /// Returns the features' metrics, without those of a feature that throws or hangs.
+    public List<MetricSnapshot> metrics() {
+        List<PendingCall<MetricSnapshots>> pending =
                 features.stream()
                         .map(feature -> feature.queries().metrics())
                         .filter(Objects::nonNull)
@@ -174,7 +174,8 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
         return pending.stream()
                 .map(PendingCall::await)
                 .filter(Objects::nonNull)
-                .collect(Collectors.joining());
+                .flatMap(MetricSnapshots::stream)
+                .toList();
     }
 
     /// Closes all features concurrently, after they have processed their queues. Only the first

@@ -3,6 +3,7 @@ package io.tamada.agent.feature;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tamada.agent.feature.FeatureSupervisor.PendingCall;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.api.Diagnosis;
@@ -23,8 +24,8 @@ final class FeatureQueries {
     private final FeatureTimeouts timeouts;
     private final SharedQuery<JsonNode> status = new SharedQuery<>("status");
     private final SharedQuery<List<Diagnosis.Finding>> checks = new SharedQuery<>("check");
-    private final SharedQuery<String> metrics = new SharedQuery<>("metrics");
-    private volatile @Nullable Callable<String> scrape;
+    private final SharedQuery<MetricSnapshots> metrics = new SharedQuery<>("metrics");
+    private volatile @Nullable Callable<MetricSnapshots> scrape;
 
     FeatureQueries(
             FeatureSupervisor supervisor,
@@ -53,6 +54,8 @@ final class FeatureQueries {
         var _ = supervisor.submit("bindMetrics", timeouts.callback(), () -> bind(feature));
     }
 
+    /// The feature's meters are read on a supervised thread, and only their values reach the
+    /// registry that answers the scrape. A gauge that hangs therefore cannot block other metrics.
     private boolean bind(Feature feature) {
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         registry.config()
@@ -61,14 +64,14 @@ final class FeatureQueries {
         scrape =
                 () -> {
                     feature.refreshMetrics();
-                    return registry.scrape();
+                    return registry.getPrometheusRegistry().scrape();
                 };
         return true;
     }
 
     /// Returns null until the metrics have been bound.
-    @Nullable PendingCall<String> metrics() {
-        Callable<String> bound = scrape;
+    @Nullable PendingCall<MetricSnapshots> metrics() {
+        Callable<MetricSnapshots> bound = scrape;
         return bound == null ? null : metrics.submit(bound);
     }
 

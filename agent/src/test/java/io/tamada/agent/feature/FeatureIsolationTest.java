@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.AgentEvent;
@@ -166,9 +169,7 @@ class FeatureIsolationTest {
     private void assertOtherFeatureWorks(FeatureHost host) throws InterruptedException {
         Snapshot next = fixture.cycle(host);
         await("the next snapshot", () -> next.equals(healthy.latest));
-        await(
-                "the metric",
-                () -> host.metrics().contains("healthy_gauge{name=\"b\",scope=\"shop\"} 7"));
+        await("the metric", () -> hasHealthyGauge(host.metrics()));
         assertThat(String.valueOf(HostFixture.report(host, "healthy").status()))
                 .isEqualTo("{\"answer\":42}");
     }
@@ -265,5 +266,20 @@ class FeatureIsolationTest {
                         HostFixture.report(host, "com.example.Broken").state()
                                 == FeatureReport.FeatureState.FAILED);
         assertOtherFeatureWorks(host);
+    }
+
+    private static boolean hasHealthyGauge(List<MetricSnapshot> metrics) {
+        return metrics.stream()
+                .anyMatch(
+                        metric ->
+                                metric instanceof GaugeSnapshot gauge
+                                        && gauge.getMetadata()
+                                                .getPrometheusName()
+                                                .equals("healthy_gauge")
+                                        && gauge.getDataPoints()
+                                                .getFirst()
+                                                .getLabels()
+                                                .equals(Labels.of("name", "b", "scope", "shop"))
+                                        && gauge.getDataPoints().getFirst().getValue() == 7);
     }
 }

@@ -1,65 +1,75 @@
 package io.tamada.rest.document;
 
-import java.nio.charset.StandardCharsets;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
-/// Builds a text of the Prometheus exposition format, version 0.0.4 (Prometheus documentation,
-/// "Exposition formats").
+/// The Micrometer registry that answers one scrape. It is filled for each scrape, so that all of
+/// the agent's values describe the same moment, and a series disappears with its subject.
 final class Metrics {
 
-    private final StringBuilder text = new StringBuilder(8 * 1024);
-    private final String labels;
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Set<String> names = new HashSet<>();
 
-    /// @param labels those of every sample, without braces.
-    Metrics(String labels) {
-        this.labels = labels;
+    /// Micrometer holds the state of a counter only by a weak reference.
+    private final List<Number> counts = new ArrayList<>();
+
+    Metrics(String scope, String member) {
+        registry.config().commonTags("scope", scope, "name", member);
     }
 
-    /// A label with its value quoted and escaped.
-    static String label(String name, String value) {
-        String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-        return name + "=\"" + escaped + "\"";
+    void gauge(String name, String help, boolean value) {
+        gauge(name, help, value ? 1 : 0);
     }
 
-    /// @param value a truth value counts as one or zero.
-    void gauge(String name, String help, Object value) {
-        gauge(name, help).sample(name, text(value));
+    void gauge(String name, String help, double value) {
+        gauge(name, help, Tags.empty(), value);
     }
 
-    void counter(String name, String help, Object value) {
-        counter(name, help).sample(name, text(value));
+    void gauge(String name, String help, Tags labels, double value) {
+        names.add(name);
+        // Micrometer drops the suffix `_info` unless the name ends in `.info`.
+        Gauge.builder(name.replaceFirst("_info$", ".info"), () -> value)
+                .description(help)
+                .tags(labels)
+                .register(registry);
     }
 
-    private static String text(Object value) {
-        return value instanceof Boolean truth ? (truth ? "1" : "0") : value.toString();
+    void counter(String name, String help, Number value) {
+        names.add(name);
+        counts.add(value);
+        FunctionCounter.builder(name, value, Number::doubleValue)
+                .description(help)
+                .register(registry);
     }
 
-    Metrics gauge(String name, String help) {
-        return family(name, "gauge", help);
-    }
-
-    Metrics counter(String name, String help) {
-        return family(name, "counter", help);
-    }
-
-    private Metrics family(String name, String type, String help) {
-        text.append("# HELP ").append(name).append(' ').append(help).append('\n');
-        text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-        return this;
-    }
-
-    Metrics sample(String name, String value) {
-        text.append(name).append('{').append(labels).append("} ").append(value).append('\n');
-        return this;
-    }
-
-    Metrics sample(String name, String moreLabels, String value) {
-        text.append(name).append('{').append(labels).append(',').append(moreLabels).append("} ");
-        text.append(value).append('\n');
-        return this;
-    }
-
-    /// @param more families that somebody else has written.
-    byte[] bytes(String more) {
-        return text.append(more).toString().getBytes(StandardCharsets.UTF_8);
+    /// Returns all metrics in the text format of Prometheus.
+    ///
+    /// @param ofFeatures the metrics that the features have delivered in time. One whose name is
+    ///     taken is left out, because a duplicate would make Prometheus reject the whole scrape.
+    String scrape(List<MetricSnapshot> ofFeatures) {
+        Set<String> taken = new HashSet<>();
+        names.forEach(name -> taken.add(name.replaceFirst("_(total|info)$", "")));
+        var distinct =
+                new MetricSnapshots(
+                        ofFeatures.stream()
+                                .filter(
+                                        metric ->
+                                                taken.add(metric.getMetadata().getPrometheusName()))
+                                .toList());
+        registry.getPrometheusRegistry().register((MultiCollector) () -> distinct);
+        String text = PatroniMetricFormat.apply(registry.scrape(), names);
+        counts.clear();
+        return text;
     }
 }

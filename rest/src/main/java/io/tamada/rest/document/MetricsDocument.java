@@ -1,5 +1,6 @@
 package io.tamada.rest.document;
 
+import io.micrometer.core.instrument.Tags;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.WriteDeadline;
@@ -12,13 +13,13 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.Monitoring;
 import io.tamada.rest.health.HealthFacts.SyncRole;
-import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The metrics: Patroni's, name by name, and ours, which begin with `tamada_`.
+/// The body of `GET /metrics`: all of Patroni's metrics, and Tamada's, which begin with `tamada_`.
 public final class MetricsDocument {
 
     private MetricsDocument() {}
@@ -29,18 +30,14 @@ public final class MetricsDocument {
             WriteDeadline.@Nullable Term term,
             Monotonic now,
             Monitoring monitoring) {
-        Metrics metrics =
-                new Metrics(
-                        Metrics.label("scope", facts.header().scope())
-                                + ","
-                                + Metrics.label("name", facts.header().member().value()));
+        Metrics metrics = new Metrics(facts.header().scope(), facts.header().member().value());
         patroni(metrics, facts);
         positions(metrics, facts.status());
         replication(metrics, facts);
         cluster(metrics, facts);
         tamada(metrics, facts, term, now);
         ClusterMetrics.write(metrics, facts, monitoring.past());
-        return metrics.bytes(monitoring.meters());
+        return metrics.scrape(monitoring.meters()).getBytes(StandardCharsets.UTF_8);
     }
 
     private static void patroni(Metrics metrics, StatusFacts facts) {
@@ -48,7 +45,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "patroni_version",
                 "Version of the Patroni API that is spoken, two digits a part.",
-                paddedVersion(facts.header().patroniVersion()));
+                versionNumber(facts.header().patroniVersion()));
         metrics.gauge(
                 "patroni_postgres_running",
                 "1 if PostgreSQL is running, 0 otherwise.",
@@ -56,7 +53,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "patroni_postmaster_start_time",
                 "When PostgreSQL was started, in seconds since 1970.",
-                status == null ? "0" : seconds(status.postmasterStart()));
+                status == null ? 0 : PostgresTimestamp.epochSeconds(status.postmasterStart()));
         metrics.gauge(
                 "patroni_primary",
                 "1 if this member runs as the primary, 0 otherwise.",
@@ -103,7 +100,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "patroni_xlog_replayed_timestamp",
                 "Commit time of the last replayed transaction in seconds since 1970, or 0.",
-                timestamp == null ? "0" : seconds(timestamp));
+                timestamp == null ? 0 : PostgresTimestamp.epochSeconds(timestamp));
         metrics.gauge(
                 "patroni_xlog_paused",
                 "1 if replay is paused, 0 otherwise.",
@@ -154,7 +151,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "patroni_dcs_last_seen",
                 "When the store last answered, in seconds since 1970.",
-                facts.dcsLastSeen());
+                (double) facts.dcsLastSeen());
         metrics.gauge(
                 "patroni_is_paused", "1 if the cluster is paused, 0 otherwise.", facts.paused());
         Snapshot snapshot = facts.snapshot();
@@ -179,7 +176,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "tamada_lease_remaining_seconds",
                 "How long this member may still write, 0 if it does not lead.",
-                term == null ? "0" : remaining(now.until(term.mayWriteUntil())));
+                term == null ? 0 : remaining(now.until(term.mayWriteUntil())));
         Snapshot snapshot = facts.snapshot();
         if (snapshot != null) {
             loop(metrics, snapshot, now);
@@ -216,89 +213,67 @@ public final class MetricsDocument {
         }
         FencingMetrics.write(metrics, snapshot.fencing());
         RuleId rule = snapshot.decision().rule();
-        metrics.gauge("tamada_rule_info", "The rule in force, by code and sentence.");
-        metrics.sample(
+        metrics.gauge(
                 "tamada_rule_info",
-                Metrics.label("code", rule.code())
-                        + ","
-                        + Metrics.label("sentence", rule.sentence()),
-                "1");
+                "The rule in force, by code and sentence.",
+                Tags.of("code", rule.code(), "sentence", rule.sentence()),
+                1);
     }
 
-    /// One sample for each standby: connections that share name and address count as one, with
-    /// the worst of their lags, because a sample may not occur twice.
+    /// A series must not occur twice, so connections with the same name and address count as one,
+    /// with the largest of their lags.
     private static void lags(Metrics metrics, ServerStatus status, Lsn written) {
-        SortedMap<String, Long> lagBytes = new TreeMap<>();
+        Map<Tags, Long> lagBytes = new HashMap<>();
+        Map<Tags, Double> lagSeconds = new HashMap<>();
         for (ReplicationConnection standby : status.replication()) {
+            String address = standby.clientAddress() == null ? "" : standby.clientAddress();
+            Tags labels =
+                    Tags.of("application_name", standby.applicationName(), "client_addr", address);
             Lsn reached = standby.replayed() == null ? standby.flushed() : standby.replayed();
-            String address = standby.clientAddress() == null ? "" : standby.clientAddress();
             if (reached != null) {
-                lagBytes.merge(
-                        Metrics.label("application_name", standby.applicationName())
-                                + ","
-                                + Metrics.label("client_addr", address),
-                        Math.max(0, written.bytesSince(reached)),
-                        Math::max);
+                lagBytes.merge(labels, Math.max(0, written.bytesSince(reached)), Math::max);
             }
-        }
-        String name = "tamada_replication_lag_bytes";
-        if (!lagBytes.isEmpty()) {
-            metrics.gauge(name, "How far a connected standby's replay is behind, in bytes.");
-            lagBytes.forEach((labels, lag) -> metrics.sample(name, labels, Long.toString(lag)));
-        }
-        lagSeconds(metrics, status);
-    }
-
-    private static void lagSeconds(Metrics metrics, ServerStatus status) {
-        SortedMap<String, Double> lagSeconds = new TreeMap<>();
-        for (ReplicationConnection standby : status.replication()) {
-            String address = standby.clientAddress() == null ? "" : standby.clientAddress();
             ReplicationPart.stages(standby, status.position())
                     .forEach(
                             (stage, how) -> {
                                 if (how.lag() != null) {
                                     lagSeconds.merge(
-                                            Metrics.label(
-                                                            "application_name",
-                                                            standby.applicationName())
-                                                    + ","
-                                                    + Metrics.label("client_addr", address)
-                                                    + ","
-                                                    + Metrics.label("stage", stage),
+                                            labels.and("stage", stage),
                                             ReplicationPart.seconds(how.lag()),
                                             Math::max);
                                 }
                             });
         }
-        if (!lagSeconds.isEmpty()) {
-            String name = "tamada_replication_lag_seconds";
-            metrics.gauge(name, "How long ago what a standby has confirmed was written here.");
-            lagSeconds.forEach((labels, lag) -> metrics.sample(name, labels, Double.toString(lag)));
-        }
+        lagBytes.forEach(
+                (labels, lag) ->
+                        metrics.gauge(
+                                "tamada_replication_lag_bytes",
+                                "How far a connected standby's replay is behind, in bytes.",
+                                labels,
+                                lag.doubleValue()));
+        lagSeconds.forEach(
+                (labels, lag) ->
+                        metrics.gauge(
+                                "tamada_replication_lag_seconds",
+                                "How long ago what a standby has confirmed was written here.",
+                                labels,
+                                lag));
     }
 
-    private static String bytes(@Nullable Lsn position) {
-        return position == null ? "0" : Long.toString(position.value());
+    private static long bytes(@Nullable Lsn position) {
+        return position == null ? 0 : position.value();
     }
 
-    private static String seconds(String timestamp) {
-        return BigDecimal.valueOf(PostgresTimestamp.epochSeconds(timestamp)).toPlainString();
+    private static double remaining(Duration duration) {
+        return Math.max(0, duration.toMillis()) / 1000.0;
     }
 
-    private static String remaining(Duration duration) {
-        long millis = Math.max(0, duration.toMillis());
-        return millis / 1000 + "." + String.valueOf(1000 + millis % 1000).substring(1);
-    }
-
-    /// `4.1.3` becomes `040103`, as Patroni writes its own.
-    private static String paddedVersion(String version) {
-        StringBuilder padded = new StringBuilder();
+    /// Converts `4.1.3` to 40103. A part that is not a number counts as zero.
+    private static int versionNumber(String version) {
+        int number = 0;
         for (String part : version.split("\\.", -1)) {
-            if (part.length() < 2) {
-                padded.append('0');
-            }
-            padded.append(part);
+            number = number * 100 + (part.matches("\\d{1,2}") ? Integer.parseInt(part) : 0);
         }
-        return padded.toString();
+        return number;
     }
 }

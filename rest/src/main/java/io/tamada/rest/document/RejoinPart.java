@@ -1,6 +1,7 @@
 package io.tamada.rest.document;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.micrometer.core.instrument.Tags;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.member.RejoinStep;
@@ -50,12 +51,12 @@ final class RejoinPart {
     static void metrics(Metrics metrics, Snapshot snapshot) {
         RejoinNote note = snapshot.rejoinState().note();
         Progress progress = snapshot.rejoinState().progress();
-        metrics.gauge("tamada_rejoin_rung", "1 for the rung of the way back that it stands on.");
         for (RejoinStep step : RejoinStep.values()) {
-            metrics.sample(
+            metrics.gauge(
                     "tamada_rejoin_rung",
-                    Metrics.label("rung", step.word()),
-                    note != null && note.step() == step ? "1" : "0");
+                    "1 for the rejoin stage that this member is in.",
+                    Tags.of("rung", step.word()),
+                    note != null && note.step() == step ? 1 : 0);
         }
         metrics.gauge(
                 "tamada_rejoin_attempt",
@@ -64,6 +65,6 @@ final class RejoinPart {
         metrics.gauge(
                 "tamada_rejoin_unchanged_seconds",
                 "How long what is watched on the way back has not moved.",
-                progress == null ? 0 : unchangedSeconds(snapshot, progress));
+                progress == null ? 0 : (double) unchangedSeconds(snapshot, progress));
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.rest.document;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.micrometer.core.instrument.Tags;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import java.io.IOException;
@@ -36,22 +37,15 @@ final class SlotDocuments {
     }
 
     static void write(Metrics metrics, ServerStatus status) {
-        boolean any = false;
         for (SlotState slot : status.slots()) {
             Long retained = retainedBytes(status, slot);
-            if (retained == null) {
-                continue;
+            if (retained != null) {
+                metrics.gauge(
+                        RETAINED,
+                        "WAL that a replication slot holds back, in bytes.",
+                        Tags.of("slot", slot.name(), "active", Boolean.toString(slot.active())),
+                        retained.doubleValue());
             }
-            if (!any) {
-                metrics.gauge(RETAINED, "WAL that a replication slot holds back, in bytes.");
-                any = true;
-            }
-            metrics.sample(
-                    RETAINED,
-                    Metrics.label("slot", slot.name())
-                            + ","
-                            + Metrics.label("active", Boolean.toString(slot.active())),
-                    Long.toString(retained));
         }
     }
 

@@ -180,11 +180,6 @@ class MetricsDocumentTest {
     }
 
     @Test
-    void labelValuesAreEscaped() {
-        assertThat(Metrics.label("l", "a\\b\"c\nd")).isEqualTo("l=\"a\\\\b\\\"c\\nd\"");
-    }
-
-    @Test
     void theRungOfTheWayBackIsOneOfAll() {
         world.rejoinState =
                 RejoinState.NONE.withNote(new RejoinNote(RejoinStep.STOPPED, 4, "spent"));
