@@ -3,72 +3,35 @@ package io.tamada.platform.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
+/// `MovedLoggerTargetsTest` checks that every current name in the table exists.
 class MovedLoggersTest {
 
     @Test
-    void aNameOfTheFirstReleaseStillMeansTheSameLines() {
+    void theNameOfAClassInAnEarlierReleaseSelectsThatClass() {
         assertThat(MovedLoggers.namesOf("io.tamada.agent.postgres.Rewind"))
-                .startsWith("io.tamada.agent.postgres.Rewind")
-                .contains("io.tamada.postgres.copy.Rewind");
+                .containsExactly(
+                        "io.tamada.agent.postgres.Rewind", "io.tamada.postgres.copy.Rewind");
+        assertThat(MovedLoggers.namesOf("io.tamada.agent.pooler.Pool"))
+                .containsExactly("io.tamada.agent.pooler.Pool", "io.tamada.features.pooler.Pool");
+    }
+
+    @Test
+    void theNameOfAPackageSelectsEverythingThatWasInIt() {
         assertThat(MovedLoggers.namesOf("io.tamada.agent.postgres"))
-                .containsExactly("io.tamada.agent.postgres", "io.tamada.postgres");
+                .startsWith("io.tamada.agent.postgres", "io.tamada.postgres")
+                .doesNotContain("io.tamada.postgres.copy.Rewind", "io.tamada.features.pooler");
         assertThat(MovedLoggers.namesOf("io.tamada.agent"))
-                .contains("io.tamada.agent", "io.tamada.postgres", "io.tamada.cli");
+                .contains(
+                        "io.tamada.postgres",
+                        "io.tamada.cli",
+                        "io.tamada.node",
+                        "io.tamada.features.pooler");
+    }
+
+    @Test
+    void otherNamesSelectOnlyThemselves() {
         assertThat(MovedLoggers.namesOf("io.tamada")).containsExactly("io.tamada");
         assertThat(MovedLoggers.namesOf("io.netty")).containsExactly("io.netty");
-    }
-
-    /// All classes of that package that wrote to the log in the first release.
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ArchiveBacklog",
-                "BaseBackup",
-                "Callbacks",
-                "ClientKeys",
-                "ClusterRecordFile",
-                "CommandQueue",
-                "CopiedTablespaces",
-                "DataFiles",
-                "DirectoryWatch",
-                "InitdbLeftovers",
-                "LeaderlessCopy",
-                "LinuxPostgresControl",
-                "LiveConfiguration",
-                "LocalProbe",
-                "OldDirectory",
-                "OperationRunner",
-                "Originals",
-                "Orphans",
-                "OutputWatch",
-                "RemoteLook",
-                "Rewind",
-                "ScriptRun",
-                "ServerCommands",
-                "ServerMonitor",
-                "ServerPlaces",
-                "ServerStart",
-                "ServerStop",
-                "SlotCommands",
-                "SlotCopies",
-                "StaleLock",
-                "StorageProbe",
-                "StreamProbe"
-            })
-    void eachLoggerOfTheServersSteeringLeadsToAClass(String type) {
-        assertThat(MovedLoggers.namesOf("io.tamada.agent.postgres." + type))
-                .anyMatch(MovedLoggersTest::isClass);
-    }
-
-    private static boolean isClass(String name) {
-        try {
-            Class.forName(name, false, MovedLoggersTest.class.getClassLoader());
-            return true;
-        } catch (ClassNotFoundException _) {
-            return false;
-        }
     }
 }
