@@ -1,6 +1,7 @@
 package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Runs `tamada restart --rolling` on a real cluster whose REST API has no authentication.
+/// Runs `tamada restart --rolling` on real clusters.
 @Thorough
 class RollingRestartTest {
 
@@ -108,6 +109,75 @@ class RollingRestartTest {
         assertThat(second.exitWithin(TIMEOUT)).as(second.output()).isZero();
         cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT);
         assertRestarted(cluster.nodes(), before);
+    }
+
+    @Test
+    void theRestApiStartsAndCancelsARestartOfAClusterWithADelayedStandby() throws SQLException {
+        TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(2));
+        TestNode leader = cluster.nodes().getFirst();
+        TestNode delayed = cluster.nodes().getLast();
+        cluster.nodes()
+                .forEach(
+                        node ->
+                                node.editConfig(
+                                        text ->
+                                                text.replace(
+                                                        "restapi:\n",
+                                                        "restapi:\n  authentication: {username: admin, password: secret}\n")));
+        delayed.editConfig(
+                text ->
+                        text.replace(
+                                "\npostgresql:\n",
+                                "\ntags: {nofailover: true}\npostgresql:\n  recovery_conf: {recovery_min_apply_delay: 1h}\n"));
+        cluster.start().awaitOnePrimaryAndStreaming(2, TestCluster.BOOTSTRAP);
+        Sql.execute(leader.postgresPort(), "CREATE TABLE late AS SELECT 1 AS n");
+        String request = "{\"kind\": \"rolling-restart\"}";
+        assertThat(Rest.command(leader.restPort(), "POST", "/v1/operations", request).status())
+                .isEqualTo(401);
+        assertThat(post(delayed, "", "{\"kind\": \"reboot\"}"))
+                .contains("invalid_request", "expected one of rolling-restart");
+        Map<TestNode, String> before = startTimes(cluster);
+
+        assertThat(post(delayed, "", request)).contains("restarted without a switchover");
+        assertThat(post(leader, "", request))
+                .containsAnyOf("operation_conflict", "operation_not_possible");
+        String cancelled = latestOperation(leader).path("id").asText();
+        assertThat(post(leader, "/" + cancelled + "/cancel", ""))
+                .contains("Cancelled by 127.0.0.1");
+        assertThatThrownBy(() -> cluster.tamada("operation", "wait", cancelled))
+                .hasMessageContainingAll("ended with 1", "was cancelled");
+        assertThat(startTime(leader)).isEqualTo(before.get(leader));
+
+        Await.until(
+                "a second start",
+                TIMEOUT,
+                () -> post(leader, "", request).contains("\"steps\""),
+                () -> leader.rest("/cluster").body());
+        String id = latestOperation(leader).path("id").asText();
+
+        assertThat(cluster.tamada("operation", "wait", id))
+                .contains("not expected to catch up", "has succeeded");
+        assertRestarted(cluster.nodes(), before);
+        assertThat(post(leader, "/" + id + "/cancel", "")).contains("operation_not_cancellable");
+        assertThat(leader.rest("/v1/operations/none").body()).contains("operation_not_found");
+    }
+
+    private static String post(TestNode node, String path, String body) {
+        String url = "http://127.0.0.1:%d/v1/operations%s".formatted(node.restPort(), path);
+        return Launched.run(
+                Launched.As.CALLER,
+                node.directory(),
+                TIMEOUT,
+                List.of(
+                        "curl",
+                        "--silent",
+                        "--noproxy",
+                        "*",
+                        "--user",
+                        "admin:secret",
+                        "--data",
+                        body,
+                        url));
     }
 
     private static List<TestNode> runners(TestCluster cluster, Launched command) {

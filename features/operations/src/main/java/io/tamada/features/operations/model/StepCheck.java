@@ -7,9 +7,9 @@ import java.util.Map;
 /// @param message a sentence for the operator. Every change of it is a write to etcd, so it should
 ///     not contain a number that changes all the time.
 /// @param notes entries that are added to [DurableOperation#notes] before anything else happens.
-public record StepCheck(Finding finding, String message, Map<String, String> notes) {
+public record StepCheck(StepFinding finding, String message, Map<String, String> notes) {
 
-    public enum Finding {
+    public enum StepFinding {
         /// The goal has been reached and verified.
         DONE,
         /// The step is unnecessary or not applicable.
@@ -27,23 +27,23 @@ public record StepCheck(Finding finding, String message, Map<String, String> not
     }
 
     public static StepCheck done(String message) {
-        return new StepCheck(Finding.DONE, message, Map.of());
+        return new StepCheck(StepFinding.DONE, message, Map.of());
     }
 
     public static StepCheck skip(String reason) {
-        return new StepCheck(Finding.SKIP, reason, Map.of());
+        return new StepCheck(StepFinding.SKIP, reason, Map.of());
     }
 
     public static StepCheck execute(String message) {
-        return new StepCheck(Finding.EXECUTE, message, Map.of());
+        return new StepCheck(StepFinding.EXECUTE, message, Map.of());
     }
 
     public static StepCheck waiting(String reason) {
-        return new StepCheck(Finding.WAIT, reason, Map.of());
+        return new StepCheck(StepFinding.WAIT, reason, Map.of());
     }
 
     public static StepCheck fail(String reason) {
-        return new StepCheck(Finding.FAIL, reason, Map.of());
+        return new StepCheck(StepFinding.FAIL, reason, Map.of());
     }
 
     public StepCheck noting(Map<String, String> entries) {

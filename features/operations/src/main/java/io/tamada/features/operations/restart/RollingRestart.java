@@ -94,7 +94,7 @@ public final class RollingRestart implements OperationKind {
         RollingRestartRules rules = new RollingRestartRules(operation, step, survey);
         StepCheck check = rules.recordStartTimes();
         List<String> problems =
-                check.finding() == StepCheck.Finding.DONE
+                check.finding() == StepCheck.StepFinding.DONE
                         ? startProblems(operation, rules.plannedMembers())
                         : List.of();
         return problems.isEmpty() ? check : StepCheck.fail(String.join(" ", problems));
