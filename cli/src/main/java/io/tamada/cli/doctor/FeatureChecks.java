@@ -23,7 +23,13 @@ final class FeatureChecks {
     ///
     /// @param answer the member's answer to `GET /v1/features`.
     static void member(String member, MemberApi.Answer answer, Diagnosis diagnosis) {
-        for (FeatureReport feature : parse(answer)) {
+        List<FeatureReport> features = parse(answer);
+        List<String> healthy =
+                features.stream().filter(FeatureReport::healthy).map(FeatureReport::name).toList();
+        if (!healthy.isEmpty()) {
+            diagnosis.ok(member + " features", "running: " + String.join(", ", healthy));
+        }
+        for (FeatureReport feature : features) {
             for (FeatureCheck check : feature.checks()) {
                 diagnosis.add(
                         new Diagnosis.Finding(

@@ -29,6 +29,7 @@ class FeatureChecksTest {
         assertThat(lines(200, body))
                 .isEqualTo(
                         """
+                        OK    db1 features: running: pooler
                         FAIL  db1 feature backup: observe failed; see the log
                         WARN  db1 feature slow: has not started yet; run tamada doctor again in a few seconds
                         """);

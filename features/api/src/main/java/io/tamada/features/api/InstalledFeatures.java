@@ -57,7 +57,11 @@ public final class InstalledFeatures implements SettingsProvider {
         long endNanos = System.nanoTime() + timeout.toNanos();
         try {
             for (Thread thread : threads) {
-                var _ = thread.join(Duration.ofNanos(endNanos - System.nanoTime()));
+                if (!thread.join(Duration.ofNanos(endNanos - System.nanoTime()))) {
+                    System.err.printf(
+                            "warning: a feature was not loaded within %d s, so its settings and commands are unavailable%n",
+                            timeout.toSeconds());
+                }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
