@@ -17,6 +17,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.InstalledFeatures;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.status.FeatureReport;
 import io.tamada.rest.status.FeatureReport.CheckGrade;
@@ -29,8 +30,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +45,7 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
 
     /// Finds the providers on the class path, and constructs their features in the background.
     public static FeatureHost load(AgentServices agent) {
-        Map<String, Supplier<FeatureProvider>> providers = new TreeMap<>();
-        ServiceLoader.load(FeatureProvider.class).stream()
-                .forEach(provider -> providers.put(provider.type().getName(), provider));
-        return launch(providers, agent, FeatureTimeouts.DEFAULTS);
+        return launch(InstalledFeatures.discover(), agent, FeatureTimeouts.DEFAULTS);
     }
 
     /// @param providers by the name of their class.

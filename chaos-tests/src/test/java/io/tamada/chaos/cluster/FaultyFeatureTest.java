@@ -73,6 +73,8 @@ class FaultyFeatureTest {
                         prefix + "blocking: status did not return",
                         prefix + "blocking: metrics did not return",
                         prefix + "blocking: thread beforeStop did not answer",
+                        prefix
+                                + "unknown-1: create failed with java.util.ServiceConfigurationError",
                         prefix + "stuck: create did not return",
                         first.name() + " read-write pooler: takes clients");
         assertThat(first.rest("/v1/features/pooler").body())
@@ -84,7 +86,7 @@ class FaultyFeatureTest {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().putValue("Premain-Class", FaultyFeatures.class.getName());
-        StringBuilder providers = new StringBuilder();
+        StringBuilder providers = new StringBuilder("com.example.MissingProvider\n");
         try (var out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
             for (Class<?> type : FaultyFeatures.class.getNestMembers()) {
                 String file = type.getName().replace('.', '/') + ".class";

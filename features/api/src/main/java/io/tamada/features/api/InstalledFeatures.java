@@ -6,8 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
@@ -20,12 +23,38 @@ public final class InstalledFeatures implements SettingsProvider {
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
 
+    /// The service loader normally continues after a broken entry, but does not promise to.
+    private static final int MAX_BROKEN_ENTRIES = 20;
+
     record Declaration(
             String name, FeatureProvider provider, List<SettingDefinition<?>> settings) {}
 
     private static final class LoadedOnce {
-        static final List<Declaration> ALL =
-                load(ServiceLoader.load(FeatureProvider.class).stream().toList(), LOAD_TIMEOUT);
+        static final List<Declaration> ALL = load(List.copyOf(discover().values()), LOAD_TIMEOUT);
+    }
+
+    /// Finds the providers without running their code, by the name of their class. For an entry
+    /// whose class cannot be loaded, the supplier throws the error.
+    public static Map<String, Supplier<FeatureProvider>> discover() {
+        Map<String, Supplier<FeatureProvider>> found = new TreeMap<>();
+        var entries = ServiceLoader.load(FeatureProvider.class).stream().iterator();
+        for (int broken = 0; broken < MAX_BROKEN_ENTRIES; ) {
+            try {
+                if (!entries.hasNext()) {
+                    break;
+                }
+                ServiceLoader.Provider<FeatureProvider> provider = entries.next();
+                found.put(provider.type().getName(), provider);
+            } catch (ServiceConfigurationError | LinkageError failure) {
+                broken++;
+                found.put(
+                        "unknown-" + broken,
+                        () -> {
+                            throw failure;
+                        });
+            }
+        }
+        return found;
     }
 
     /// Returns the providers, ordered by name.
