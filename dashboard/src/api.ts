@@ -1,78 +1,22 @@
-// What the agent answers, and how it is asked.
+// The types of the agent's responses, and the functions that send requests.
 import { useEffect, useState } from "preact/hooks";
+// dashboard/build generates this file from the agent's OpenAPI document.
+import type { components } from "../target/openapi";
 
-export type Health = "good" | "warning" | "critical";
+type Schemas = components["schemas"];
+
+export type Member = Schemas["ClusterOverview.MemberOverview"];
+/** The overview extends /cluster. TypeScript would use the narrower members of /cluster in array methods. */
+export type Overview = Omit<Schemas["ClusterOverview"], "members"> & { members: Member[] };
+export type Pooler = Schemas["ClusterOverview.PoolerOverview"];
+export type Health = Overview["health"];
+export type ClusterEvent = Schemas["ClusterEvent"];
+export type Inspection = Schemas["CommandSchemas.InspectionReport"];
+
+/** The dynamic configuration is free-form JSON. */
 export type Json = string | number | boolean | null | Json[] | Config;
 export interface Config {
   [key: string]: Json;
-}
-
-export interface Member {
-  name: string;
-  role: string;
-  state: string;
-  candidate: boolean;
-  host?: string;
-  port?: number;
-  timeline?: number;
-  upstream?: string;
-  lag_bytes?: number;
-  trouble?: string;
-  /** Why it is stopped or not streaming through no fault of its own. */
-  waiting?: string;
-  why_not?: string;
-  doing?: string;
-  guard?: string;
-  watchdog?: string;
-  pending_restart?: boolean;
-  pending_restart_reason?: Record<string, { old_value: string; new_value: string }>;
-}
-
-export interface Pooler {
-  member: string;
-  access: "read-write" | "read-only";
-  state: "off" | "failing" | "paused" | "serving" | "unknown";
-  target?: string;
-  trouble?: string;
-  clients?: number;
-  waiting?: number;
-}
-
-export interface Overview {
-  scope: string;
-  sentence: string;
-  health: Health;
-  leader?: string;
-  since?: string;
-  time: string;
-  revision: number;
-  age_ms: number;
-  ttl: number;
-  pause?: boolean;
-  needs_password: boolean;
-  last_event: number;
-  members: Member[];
-  leader_change?: { kind: "failover" | "switchover" };
-  etcd: string[];
-  etcd_state: { health: Health | "info"; sentence: string };
-  proxies: { address: string; age_ms: number; haproxy?: { node: string; routes: boolean; sessions: number } }[];
-  poolers?: Pooler[];
-  trend: [secondsAgo: number, walPerSecond: number, lag: number][];
-  tamada: { member: string; version: string; store_failure?: string; pause?: { reason?: string; until?: string } };
-  membership?: { nodes: { name: string; etcd: string }[] };
-  scheduled_switchover?: { at: string };
-}
-
-export interface ClusterEvent {
-  id: string;
-  time: string;
-  kind: string;
-  severity: "info" | "warning" | "critical";
-  text: string;
-  reason: string;
-  rule: string;
-  actor: string;
-  phases: Record<string, number>;
 }
 
 export interface Answer {

@@ -72,8 +72,10 @@ export function Events({ events }: { events: ClusterEvent[] }) {
 
 export function Chart({ title, trend, column }: { title: string; trend: Overview["trend"]; column: 1 | 2 }) {
   const span = Math.max(1, trend[0]?.[0] ?? 0);
-  const peak = Math.max(0, ...trend.map((row) => row[column]));
-  const points = trend.map((row) => `${100 - (100 * row[0]) / span},${29 - (28 * row[column]) / Math.max(1, peak)}`);
+  const peak = Math.max(0, ...trend.map((row) => row[column] ?? 0));
+  const points = trend.map(
+    (row) => `${100 - (100 * (row[0] ?? 0)) / span},${29 - (28 * (row[column] ?? 0)) / Math.max(1, peak)}`,
+  );
   return (
     <Card title={title}>
       <p>

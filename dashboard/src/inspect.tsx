@@ -1,15 +1,7 @@
 // Logs and queries of one member. They may quote data, so only operators get them.
 import { useEffect, useState } from "preact/hooks";
-import { type Answer, type Login, onMember, send } from "./api";
+import { type Answer, type Inspection, type Login, onMember, send } from "./api";
 import { duration } from "./parts";
-
-interface Inspection {
-  server_log: string[];
-  agent_log: string[];
-  error?: string;
-  longest?: { pid: number; user: string; database: string; state: string; ms: number; query: string }[];
-  heaviest?: { calls: number; ms: number; query: string }[];
-}
 
 export function Inspect({ member, login }: { member: string; login: Login }) {
   const [answer, setAnswer] = useState<Answer>();

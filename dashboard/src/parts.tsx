@@ -29,7 +29,7 @@ export function Time({ at }: { at: string }) {
 }
 
 /** A shape as well as a colour. */
-export function Mark({ health }: { health: Health | "info" }) {
+export function Mark({ health }: { health: Health }) {
   return <span class={`mark ${health}`} role="img" aria-label={health} />;
 }
 

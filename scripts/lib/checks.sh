@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The static checks. Requires maven.sh and result.sh.
+# The static checks. Requires dist.sh and result.sh.
 #
 # Error Prone makes the compiler about four times slower, and uses one core. It therefore compiles a second copy of the
 # classes in the background, in each module's target/analysis, while the other core builds and tests the program.
@@ -23,7 +23,8 @@ finish_checks() {
     "$root/scripts/check-shell" || note_failed shellcheck
     maven_through without_advice --quiet --fail-at-end spotless:check "$@" || note_failed "the format check (run ./tamada fmt)"
     if has npm; then
-        "$root/dashboard/build" --verify 9>&- || note_failed "the dashboard check"
+        build "$@"
+        "$root/dashboard/build" --verify --no-build 9>&- || note_failed "the dashboard check"
     else
         note_skipped "the dashboard check, because Node (npm) is not installed"
     fi

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param role `leader`, `standby_leader`, `sync_standby`, `quorum_standby` or `replica`.
 /// @param state the replication state of a standby, or else the state of the server.
+/// @param apiUrl absent only in the overview, for a member that has disappeared.
 /// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
 /// @param pendingRestartReason the changed parameters that require a restart, by name.
 /// @param whyNot why the member is not eligible as the leader.
@@ -25,7 +26,7 @@ public record ClusterMember(
         String name,
         String role,
         String state,
-        String apiUrl,
+        @Schema(requiredMode = Schema.RequiredMode.NOT_REQUIRED) String apiUrl,
         @Nullable String host,
         @Nullable Integer port,
         @Nullable Integer poolerPort,

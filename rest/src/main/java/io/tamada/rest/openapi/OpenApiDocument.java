@@ -20,7 +20,7 @@ public final class OpenApiDocument {
 
     public static final String PATH = "/v1/openapi.json";
 
-    /// Every module with controllers has a resource of this name; see `openapi.properties`.
+    /// Every module with controllers has a resource of this name; see `.mvn/openapi.properties`.
     private static final String MODULE_RESOURCE = "META-INF/swagger/tamada.json";
 
     private static final String BASE_RESOURCE = "openapi-base.json";

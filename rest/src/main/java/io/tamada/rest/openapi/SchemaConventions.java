@@ -1,6 +1,8 @@
 package io.tamada.rest.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
@@ -14,6 +16,7 @@ final class SchemaConventions {
         if (!(node instanceof ObjectNode schema)) {
             return;
         }
+        liftOwnProperties(schema);
         // A nullable component is omitted, unless it is marked as required: then it is written as
         // null.
         for (JsonNode name : schema.path("required")) {
@@ -38,5 +41,24 @@ final class SchemaConventions {
         for (String children : List.of("properties", "allOf", "anyOf", "oneOf")) {
             schema.path(children).forEach(SchemaConventions::apply);
         }
+    }
+
+    /// For a record that extends another schema with `allOf`, the generator puts the record's own
+    /// properties into the last element of `allOf`, and does not convert their names.
+    private static void liftOwnProperties(ObjectNode schema) {
+        if (schema.path("allOf") instanceof ArrayNode parts
+                && parts.path(parts.size() - 1).has("properties")) {
+            ObjectNode properties = schema.withObjectProperty("properties");
+            parts.remove(parts.size() - 1)
+                    .path("properties")
+                    .forEachEntry((name, field) -> properties.set(snakeCase(name), field));
+            JsonNode required = schema.path("required");
+            ArrayNode converted = schema.putArray("required");
+            required.forEach(name -> converted.add(snakeCase(name.asText())));
+        }
+    }
+
+    private static String snakeCase(String name) {
+        return PropertyNamingStrategies.SnakeCaseStrategy.INSTANCE.translate(name);
     }
 }

@@ -2,7 +2,9 @@ package io.tamada.features.observability.events;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
@@ -18,12 +20,16 @@ import java.util.Map;
 /// @param phases the phases of a change of leader, in order, with their lengths in milliseconds.
 /// @param unknownFields the fields that another release has stored; they are passed on unchanged.
 @RecordBuilder
+@OpenAPIExtraSchema
 public record ClusterEvent(
         long seq,
         String id,
         String time,
         String kind,
-        String severity,
+        @Schema(
+                        type = "string",
+                        allowableValues = {"info", "warning", "critical"})
+                String severity,
         String member,
         String text,
         String rule,
@@ -31,7 +37,7 @@ public record ClusterEvent(
         long episode,
         String actor,
         Map<String, Long> phases,
-        @JsonAnyGetter Map<String, JsonNode> unknownFields)
+        @JsonAnyGetter @Schema(hidden = true) Map<String, JsonNode> unknownFields)
         implements ClusterEventBuilder.With {
 
     /// Creates an event to which the log has yet to assign a number, a time and an episode.

@@ -3,6 +3,10 @@ package io.tamada.features.observability.monitoring;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.tamada.rest.document.ClusterDocument;
+import io.tamada.rest.document.ClusterMember;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param trend samples of the last 15 minutes. Each sample has three numbers: its age in seconds,
 ///     the WAL rate in bytes per second, and the largest lag in bytes.
 /// @param cluster the remaining fields of `/cluster`.
+@OpenAPIExtraSchema
+@Schema(allOf = ClusterDocument.class)
 public record ClusterOverview(
         List<MemberOverview> members,
         long revision,
@@ -44,7 +50,7 @@ public record ClusterOverview(
         List<ProxyOverview> proxies,
         @Nullable List<PoolerOverview> poolers,
         List<List<Long>> trend,
-        @JsonAnyGetter Map<String, JsonNode> cluster) {
+        @JsonAnyGetter @Schema(hidden = true) Map<String, JsonNode> cluster) {
 
     /// The health of the cluster or of etcd. `info` means that a check has not finished yet.
     public enum HealthGrade {
@@ -76,6 +82,7 @@ public record ClusterOverview(
     /// @param whyNot why the member is not eligible as the leader.
     /// @param upstream the member from which a standby streams.
     /// @param member the remaining fields of the member in `/cluster`.
+    @Schema(allOf = ClusterMember.class)
     public record MemberOverview(
             String name,
             String role,
@@ -89,7 +96,7 @@ public record ClusterOverview(
             @Nullable String whyNot,
             @Nullable String upstream,
             @Nullable Long lagBytes,
-            @JsonAnyGetter Map<String, JsonNode> member) {}
+            @JsonAnyGetter @Schema(hidden = true) Map<String, JsonNode> member) {}
 
     /// A client that checks `/primary`.
     ///
@@ -116,8 +123,14 @@ public record ClusterOverview(
     /// @param waiting the number of clients that wait for a server connection.
     public record PoolerOverview(
             String member,
-            String access,
-            String state,
+            @Schema(
+                            type = "string",
+                            allowableValues = {"read-write", "read-only"})
+                    String access,
+            @Schema(
+                            type = "string",
+                            allowableValues = {"off", "failing", "paused", "serving", "unknown"})
+                    String state,
             @Nullable String target,
             @Nullable String trouble,
             @Nullable Long clients,

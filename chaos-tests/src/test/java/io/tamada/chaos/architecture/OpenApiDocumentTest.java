@@ -1,0 +1,113 @@
+package io.tamada.chaos.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micronaut.context.ApplicationContext;
+import io.micronaut.http.HttpMethod;
+import io.micronaut.web.router.Router;
+import io.tamada.rest.health.FeatureHealthChecks;
+import io.tamada.rest.http.HealthPath;
+import io.tamada.rest.openapi.OpenApiDocument;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Checks the OpenAPI document with all features on the class path.
+class OpenApiDocumentTest {
+
+    private final JsonNode document;
+
+    /// The operations by method and path, such as `get /cluster`.
+    private final Map<String, JsonNode> operations = new TreeMap<>();
+
+    OpenApiDocumentTest() throws IOException {
+        document = OpenApiDocument.read("1.2.3");
+        document.path("paths")
+                .forEachEntry(
+                        (path, item) ->
+                                item.forEachEntry(
+                                        (method, operation) ->
+                                                operations.put(method + " " + path, operation)));
+    }
+
+    @Test
+    void everyRoutedEndpointIsDescribed() {
+        List<String> routed = new ArrayList<>();
+        try (ApplicationContext context =
+                ApplicationContext.builder().deduceEnvironment(false).banner(false).start()) {
+            context.getBean(Router.class)
+                    .uriRoutes()
+                    .filter(route -> route.getHttpMethod() != HttpMethod.HEAD)
+                    .forEach(
+                            route ->
+                                    routed.add(
+                                            route.getHttpMethodName().toLowerCase(Locale.ROOT)
+                                                    + " "
+                                                    + route.getUriMatchTemplate().toPathString()));
+        }
+        HealthPath.SERVER_CHECKS.keySet().forEach(path -> routed.add("get " + path));
+        FeatureHealthChecks.PATHS.forEach(path -> routed.add("get " + path));
+
+        assertThat(routed).contains("get /cluster", "get /v1/features/{name}", "post /pooler");
+        assertThat(operations.keySet()).containsAll(routed);
+    }
+
+    @Test
+    void everyOperationHasASummaryResponsesAndSecurity() {
+        operations.forEach(
+                (name, operation) -> {
+                    assertThat(operation.path("summary").asText())
+                            .as("the /// comment of the method for %s", name)
+                            .isNotBlank();
+                    assertThat(operation.has("security"))
+                            .as("@RequiresAccess of %s", name)
+                            .isTrue();
+                    assertThat(operation.path("responses").fieldNames())
+                            .toIterable()
+                            .as(name)
+                            .anyMatch(status -> status.startsWith("2"));
+                    assertThat(operation.findValuesAsText("format"))
+                            .as("%s needs a typed result or an @ApiResponse", name)
+                            .doesNotContain("byte");
+                    assertThat(operation.at("/responses/default/$ref").asText())
+                            .as(name)
+                            .endsWith(name.contains(" /v1/") ? "/Problem" : "/Error");
+                });
+        assertThat(
+                        operations.values().stream()
+                                .map(operation -> operation.path("operationId").asText()))
+                .as("the names of controller methods, which are the operation IDs")
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void securityFollowsTheAccessRule() {
+        assertThat(document.at("/paths/~1config/get/security")).hasToString("[]");
+        assertThat(document.at("/paths/~1config/patch/security"))
+                .hasToString("[{\"password\":[]},{\"clientCertificate\":[]},{}]");
+        operations.forEach(
+                (name, operation) -> {
+                    if (name.contains(" /v1/") && !name.startsWith("get ")) {
+                        assertThat(operation.path("security"))
+                                .as(name)
+                                .hasToString("[{\"password\":[]},{\"clientCertificate\":[]}]");
+                    }
+                });
+    }
+
+    @Test
+    void everyReferenceHasATarget() {
+        assertThat(document.findValuesAsText("$ref"))
+                .isNotEmpty()
+                .allSatisfy(
+                        reference ->
+                                assertThat(document.at(reference.substring(1)).isObject())
+                                        .as(reference)
+                                        .isTrue());
+    }
+}
