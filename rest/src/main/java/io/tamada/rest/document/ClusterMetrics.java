@@ -77,7 +77,7 @@ final class ClusterMetrics {
                 Duration time = standby.lag().replay();
                 return new Lag(
                         Math.max(0, leader.position().bytesSince(standby.replayed())),
-                        time == null ? 0 : ReplicationPart.seconds(time));
+                        time == null ? 0 : time.toNanos() / 1e9);
             }
         }
         Member member = view.member(name);

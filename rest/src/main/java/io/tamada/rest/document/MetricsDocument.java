@@ -181,11 +181,11 @@ public final class MetricsDocument {
         if (snapshot != null) {
             loop(metrics, snapshot, now);
             StorageMetrics.write(metrics, snapshot.postgres().storage());
-            RejoinPart.metrics(metrics, snapshot);
+            RejoinMetrics.write(metrics, snapshot);
         }
         ServerStatus status = facts.status();
         if (status != null) {
-            SlotDocuments.write(metrics, status);
+            SlotMetrics.write(metrics, status);
         }
         if (status != null && !status.inRecovery() && status.written() != null) {
             lags(metrics, status, status.written());
@@ -233,16 +233,12 @@ public final class MetricsDocument {
             if (reached != null) {
                 lagBytes.merge(labels, Math.max(0, written.bytesSince(reached)), Math::max);
             }
-            ReplicationPart.stages(standby, status.position())
+            ReplicationLagStatus.of(standby, status.position())
+                    .secondsByStage()
                     .forEach(
-                            (stage, how) -> {
-                                if (how.lag() != null) {
+                            (stage, seconds) ->
                                     lagSeconds.merge(
-                                            labels.and("stage", stage),
-                                            ReplicationPart.seconds(how.lag()),
-                                            Math::max);
-                                }
-                            });
+                                            labels.and("stage", stage), seconds, Math::max));
         }
         lagBytes.forEach(
                 (labels, lag) ->

@@ -3,7 +3,9 @@ package io.tamada.rest.document;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The lag of a connected standby as its upstream server sees it. An unknown value is absent.
@@ -18,14 +20,13 @@ public record ReplicationLagStatus(
         @Nullable Long replayLagBytes,
         @Nullable Double replayLagSeconds) {
 
-    public static List<ReplicationLagStatus> of(ServerStatus status) {
+    static List<ReplicationLagStatus> of(ServerStatus status) {
         return status.replication().stream()
                 .map(standby -> of(standby, status.position()))
                 .toList();
     }
 
-    private static ReplicationLagStatus of(
-            ServerStatus.ReplicationConnection standby, Lsn position) {
+    static ReplicationLagStatus of(ServerStatus.ReplicationConnection standby, Lsn position) {
         return new ReplicationLagStatus(
                 standby.applicationName(),
                 standby.state(),
@@ -36,6 +37,21 @@ public record ReplicationLagStatus(
                 seconds(standby.lag().flush(), standby.flushed(), position),
                 bytes(standby.replayed(), position),
                 seconds(standby.lag().replay(), standby.replayed(), position));
+    }
+
+    /// Returns the known lags, in the order in which WAL passes through the stages.
+    Map<String, Double> secondsByStage() {
+        Map<String, Double> stages = new LinkedHashMap<>();
+        if (writeLagSeconds != null) {
+            stages.put("write", writeLagSeconds);
+        }
+        if (flushLagSeconds != null) {
+            stages.put("flush", flushLagSeconds);
+        }
+        if (replayLagSeconds != null) {
+            stages.put("replay", replayLagSeconds);
+        }
+        return stages;
     }
 
     private static @Nullable Long bytes(@Nullable Lsn reached, Lsn position) {

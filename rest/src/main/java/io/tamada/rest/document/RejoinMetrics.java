@@ -1,0 +1,32 @@
+package io.tamada.rest.document;
+
+import io.micrometer.core.instrument.Tags;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.RejoinNote;
+import io.tamada.core.member.RejoinStep;
+
+/// The metrics of a member that is rejoining the cluster.
+final class RejoinMetrics {
+
+    private RejoinMetrics() {}
+
+    static void write(Metrics metrics, Snapshot snapshot) {
+        RejoinNote note = snapshot.rejoinState().note();
+        Long unchanged = RejoinStatus.secondsWithoutProgress(snapshot);
+        for (RejoinStep step : RejoinStep.values()) {
+            metrics.gauge(
+                    "tamada_rejoin_rung",
+                    "1 for the rejoin stage that this member is in.",
+                    Tags.of("rung", step.word()),
+                    note != null && note.step() == step ? 1 : 0);
+        }
+        metrics.gauge(
+                "tamada_rejoin_attempt",
+                "The attempt of that rung, 0 when on none.",
+                note == null ? 0 : note.attempt());
+        metrics.gauge(
+                "tamada_rejoin_unchanged_seconds",
+                "How long what is watched on the way back has not moved.",
+                unchanged == null ? 0 : unchanged.doubleValue());
+    }
+}
