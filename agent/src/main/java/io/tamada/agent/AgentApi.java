@@ -46,7 +46,7 @@ final class AgentApi {
                         shared.probe,
                         shared.deadline,
                         shared.clock,
-                        facts(shared, new FeatureMonitoring(features, shared)));
+                        facts(shared, new FeatureMonitoring(features)));
         RestServer server =
                 new RestServer(
                         shared::rest,
@@ -91,8 +91,6 @@ final class AgentApi {
                 shared::storeLastSeenEpochSeconds,
                 () -> log == null ? 0 : log.queueSize(),
                 () -> log == null ? 0 : log.recordsLost(),
-                monitoring::journal,
-                monitoring.why(),
                 monitoring,
                 shared.featureHealth);
     }

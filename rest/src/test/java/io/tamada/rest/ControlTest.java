@@ -17,8 +17,6 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.api.Caller;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -632,20 +630,5 @@ class ControlTest {
                                 .status())
                 .isEqualTo(400);
         assertThat(Wire.once(port, "GET", "/ui").head()).contains("text/html", "script-src 'self'");
-    }
-
-    @Test
-    void eventsBeginAfterTheCursor() throws IOException {
-        world.monitoring.events.addAll(
-                List.of(new Monitoring.Event(1, "1"), new Monitoring.Event(2, "2")));
-        assertThat(Wire.once(port, "GET", "/events?after=1").body()).isEqualTo("[2]");
-        assertThat(Wire.once(port, "GET", "/events/stream?after=x").status()).isEqualTo(400);
-        var stream =
-                URI.create("http://127.0.0.1:" + port + "/events/stream").toURL().openConnection();
-        stream.setRequestProperty("Last-Event-ID", "1");
-        stream.setReadTimeout(20_000);
-        try (InputStream in = stream.getInputStream()) {
-            assertThat(in.readNBytes(15)).asString().isEqualTo("id: 2\ndata: 2\n\n");
-        }
     }
 }

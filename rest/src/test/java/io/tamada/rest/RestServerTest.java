@@ -3,8 +3,6 @@ package io.tamada.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micronaut.core.util.NativeImageUtils;
-import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ClientGate;
 import io.tamada.core.postgres.ProbeBoard.Reading;
@@ -15,7 +13,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,50 +83,6 @@ class RestServerTest {
             assertThat(options.body()).isEmpty();
             assertThat(wire.request("POST", "/switchover").status()).isEqualTo(411);
             assertThat(wire.request("GET", "/primary").status()).isEqualTo(200);
-        }
-    }
-
-    @Test
-    void theEventsOfThisNodeAreShownTheNewestLastAndNoMoreThanWanted() throws IOException {
-        WORLD.events.clear();
-        try (Wire wire = new Wire(port)) {
-            assertThat(wire.request("GET", "/events").body()).isEqualTo("[]");
-            for (int i = 1; i <= 150; i++) {
-                WORLD.events.add("{\"seq\":" + i + "}");
-            }
-            assertThat(wire.request("GET", "/events?limit=2").body())
-                    .isEqualTo("[{\"seq\":149},\n{\"seq\":150}]");
-            assertThat(wire.request("GET", "/events").body().lines()).hasSize(100);
-            for (String limit : new String[] {"x", "-1", "1e3", "99999999999999999999"}) {
-                assertThat(wire.request("GET", "/events?limit=" + limit).status()).isEqualTo(400);
-            }
-            assertThat(wire.request("POST", "/events").status()).isEqualTo(405);
-        }
-    }
-
-    @Test
-    void whyThisMemberDoesWhatItDoesAndWhoHasLedIsShown() throws IOException {
-        WORLD.terms =
-                List.of(
-                        new LeaderTerm(
-                                new MemberName("node-b"),
-                                7,
-                                2,
-                                new LeaderTerm.Turn("2026-01-01T00:00:00.000Z", "E710", "s", ""),
-                                new LeaderTerm.Turn("2026-01-02T00:00:00.000Z", "R540", "t", "u")));
-        try (Wire wire = new Wire(port)) {
-            Wire.Reply reply = wire.request("GET", "/why");
-            assertThat(reply.status()).isEqualTo(200);
-            assertThat(reply.body())
-                    .contains(
-                            "\"member\":\"node-a\"",
-                            "\"time\":\"2026-01-02T03:04:05Z\"",
-                            "\"decision\":{\"rule\":\"F810\",\"sentence\":\"following the leader\"",
-                            "\"since\":\"2026-01-02T03:00:00Z\"",
-                            "\"leads\":false,\"leader\":\"node-a\"",
-                            "\"leaders\":[{\"leader\":\"node-b\",\"timeline\":2,\"began\":",
-                            "\"ended\":{\"at\":\"2026-01-02T00:00:00.000Z\",\"rule\":\"R540\","
-                                    + "\"sentence\":\"t\",\"because\":\"u\"}");
         }
     }
 

@@ -11,29 +11,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /// A client that sees the bytes: one connection, requests written as they are.
-final class Wire implements AutoCloseable {
+public final class Wire implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 20_000;
 
     /// @param head status line and headers, in lower case.
-    record Reply(int status, String head, String body) {}
+    public record Reply(int status, String head, String body) {}
 
     private final Socket socket = new Socket();
 
-    Wire(int port) throws IOException {
+    public Wire(int port) throws IOException {
         socket.connect(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
     }
 
-    static Reply once(int port, String method, String path) throws IOException {
+    public static Reply once(int port, String method, String path) throws IOException {
         try (Wire wire = new Wire(port)) {
             return wire.request(method, path);
         }
     }
 
-    Reply request(String method, String path) throws IOException {
+    public Reply request(String method, String path) throws IOException {
         send(method + " " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
         return reply(method);
     }

@@ -7,7 +7,6 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.FailsafeMembers;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
-import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SyncState;
@@ -54,7 +53,6 @@ import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -354,14 +352,8 @@ public final class World implements TimeSource {
                 "4.1.3");
     }
 
-    /// What the journal of this node holds.
-    public final List<String> events = new ArrayList<>();
-
     /// Called on the event loop of the server during a health check.
     public Runnable whenHealthIsChecked = () -> {};
-
-    /// What the store says of who has led.
-    public List<LeaderTerm> terms = List.of();
 
     public FailsafeApi failsafe() {
         return new FailsafeApi(this::settings, consent, probe, this, () -> consents++);
@@ -422,11 +414,6 @@ public final class World implements TimeSource {
                         },
                         () -> 0,
                         () -> 0,
-                        most -> events.subList(Math.max(0, events.size() - most), events.size()),
-                        new AgentFacts.Why(
-                                () -> Instant.parse("2026-01-02T03:04:05Z"),
-                                () -> Instant.parse("2026-01-02T03:00:00Z"),
-                                () -> terms),
                         monitoring,
                         featureHealth));
     }

@@ -12,7 +12,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.rest.api.AccessLevel;
-import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.document.ClusterDocument;
@@ -54,27 +53,6 @@ final class ClusterController {
                         new ErrorDocument(
                                 HealthVerdict.NO_CLUSTER_VIEW.sentence(),
                                 nodes == null ? null : MembershipDocument.of(nodes)));
-    }
-
-    /// Shows the health of the cluster for the dashboard.
-    @Get("/ui/overview")
-    @ApiResponse(
-            responseCode = "200",
-            description = "The overview.",
-            content = @Content(schema = @Schema(ref = "ClusterOverview")))
-    String overview() {
-        return withView(
-                503,
-                (snapshot, view) ->
-                        api.monitoring()
-                                .overview(
-                                        snapshot,
-                                        ApiJson.bytes(
-                                                ClusterDocument.of(
-                                                        api.header(),
-                                                        snapshot,
-                                                        view,
-                                                        api.membership()))));
     }
 
     /// Lists the timeline switches of the cluster. Each row has the timeline that ended, the WAL

@@ -8,14 +8,10 @@ import io.micronaut.http.annotation.Header;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.api.AccessLevel;
-import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.document.StatusDocument;
-import io.tamada.rest.document.WhyDocument;
-import io.tamada.rest.health.HealthVerdict;
 import io.tamada.rest.http.ReadApi;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -62,17 +58,5 @@ final class MemberStatusController {
             content = @Content(mediaType = "text/plain", schema = @Schema(type = "string")))
     HttpResponse<byte[]> metrics() {
         return api.metrics().toResponse();
-    }
-
-    /// Explains the current decision of this member and the latest changes of leader.
-    ///
-    /// @return The explanation.
-    @Get("/why")
-    WhyDocument why() {
-        Snapshot snapshot = api.snapshot();
-        if (snapshot == null) {
-            throw ProblemException.unavailable(HealthVerdict.NO_CLUSTER_VIEW.sentence());
-        }
-        return WhyDocument.of(api.header(), snapshot, api.agent().why());
     }
 }

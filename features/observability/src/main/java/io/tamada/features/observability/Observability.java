@@ -12,7 +12,9 @@ import io.tamada.features.api.AgentEvent;
 import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
+import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventKeeper;
+import io.tamada.features.observability.events.EventSource;
 import io.tamada.features.observability.events.HistoryPublisher;
 import io.tamada.features.observability.events.LeaderTerms;
 import io.tamada.features.observability.journal.Cause;
@@ -31,7 +33,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the agent's snapshots and events to the local journal and to the history in etcd.
-public final class Observability implements Feature, ClusterEventRecorder {
+public final class Observability implements Feature, ClusterEventRecorder, EventSource {
 
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -227,8 +229,19 @@ public final class Observability implements Feature, ClusterEventRecorder {
         lastEntries.join(JOURNAL_EXIT_TIMEOUT);
     }
 
-    public Journal journal() {
-        return journal;
+    @Override
+    public List<String> journalEntries(int limit) {
+        return journal.latest(limit);
+    }
+
+    @Override
+    public List<ClusterEvent> storedEvents() {
+        return events.log().events();
+    }
+
+    @Override
+    public boolean eventsAreCurrent() {
+        return events.isCurrent();
     }
 
     public EventKeeper events() {

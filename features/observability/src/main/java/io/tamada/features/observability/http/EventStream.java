@@ -1,11 +1,13 @@
-package io.tamada.rest.status;
+package io.tamada.features.observability.http;
 
 import io.micronaut.core.io.buffer.ByteArrayBufferFactory;
 import io.micronaut.core.io.buffer.ReadBuffer;
 import io.micronaut.http.body.ByteBody;
 import io.micronaut.http.body.ByteBodyFactory;
 import io.micronaut.scheduling.TaskScheduler;
-import io.tamada.rest.Monitoring;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,7 @@ final class EventStream implements Publisher<ReadBuffer>, Subscription {
     private static final ByteBodyFactory BODIES =
             ByteBodyFactory.createDefault(ByteArrayBufferFactory.INSTANCE);
 
-    private final Monitoring source;
+    private final RunningFeatures features;
     private final EventCursor cursor;
     private final TaskScheduler scheduler;
     private final Semaphore openStreams;
@@ -36,8 +38,11 @@ final class EventStream implements Publisher<ReadBuffer>, Subscription {
 
     /// @param openStreams provides the permit that this stream holds while it is subscribed.
     EventStream(
-            Monitoring source, EventCursor cursor, TaskScheduler scheduler, Semaphore openStreams) {
-        this.source = source;
+            RunningFeatures features,
+            EventCursor cursor,
+            TaskScheduler scheduler,
+            Semaphore openStreams) {
+        this.features = features;
         this.cursor = cursor;
         this.scheduler = scheduler;
         this.openStreams = openStreams;
@@ -90,7 +95,7 @@ final class EventStream implements Publisher<ReadBuffer>, Subscription {
         }
         StringBuilder text = new StringBuilder();
         try {
-            for (Monitoring.Event event : cursor.advance(source)) {
+            for (ClusterEvent event : cursor.advance(features.find(EventSource.class))) {
                 text.append("id: " + event.seq() + "\ndata: " + event.json() + "\n\n");
             }
         } catch (RuntimeException failure) {

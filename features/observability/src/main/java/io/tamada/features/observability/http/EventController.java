@@ -1,4 +1,4 @@
-package io.tamada.rest.status;
+package io.tamada.features.observability.http;
 
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
@@ -12,14 +12,14 @@ import io.micronaut.scheduling.TaskScheduler;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.tamada.rest.AgentFacts;
-import io.tamada.rest.Monitoring;
+import io.tamada.features.api.RunningFeatures;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventSource;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.http.Answer;
-import io.tamada.rest.http.ReadApi;
 import jakarta.inject.Named;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,12 +35,13 @@ final class EventController {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_STREAMS = 32;
 
-    private final AgentFacts agent;
+    private final RunningFeatures features;
     private final TaskScheduler scheduler;
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
 
-    EventController(ReadApi api, @Named(TaskExecutors.SCHEDULED) TaskScheduler scheduler) {
-        this.agent = api.agent();
+    EventController(
+            RunningFeatures features, @Named(TaskExecutors.SCHEDULED) TaskScheduler scheduler) {
+        this.features = features;
         this.scheduler = scheduler;
     }
 
@@ -57,9 +58,9 @@ final class EventController {
             @QueryValue @Nullable String after, @QueryValue @Nullable String limit) {
         List<String> events =
                 after == null
-                        ? agent.events().apply(limit(limit))
-                        : cursor(after).advance(agent.monitoring()).stream()
-                                .map(Monitoring.Event::json)
+                        ? journal(limit(limit))
+                        : cursor(after).advance(features.find(EventSource.class)).stream()
+                                .map(ClusterEvent::json)
                                 .toList();
         return Answer.json(
                         200,
@@ -93,8 +94,13 @@ final class EventController {
         if (streams.availablePermits() == 0) {
             throw ProblemException.unavailable("too many streams are open");
         }
-        EventStream stream = new EventStream(agent.monitoring(), cursor, scheduler, streams);
+        EventStream stream = new EventStream(features, cursor, scheduler, streams);
         return response.header("cache-control", "no-store").body(stream.toBody());
+    }
+
+    private List<String> journal(int limit) {
+        EventSource source = features.find(EventSource.class);
+        return source == null ? List.of() : source.journalEntries(limit);
     }
 
     private static EventCursor cursor(String text) {

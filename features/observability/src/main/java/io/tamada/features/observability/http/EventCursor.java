@@ -1,6 +1,7 @@
-package io.tamada.rest.status;
+package io.tamada.features.observability.http;
 
-import io.tamada.rest.Monitoring;
+import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventSource;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class EventCursor {
 
     private final long after;
-    private @Nullable Set<Monitoring.Event> seen;
+    private @Nullable Set<ClusterEvent> seen;
 
     private EventCursor(long after) {
         this.after = after;
@@ -29,16 +30,21 @@ final class EventCursor {
     }
 
     /// Returns the events that the client does not have yet, and moves past them.
-    List<Monitoring.Event> advance(Monitoring source) {
+    ///
+    /// @param source null while the feature is not running.
+    List<ClusterEvent> advance(@Nullable EventSource source) {
+        if (source == null) {
+            return List.of();
+        }
         boolean current = source.eventsAreCurrent();
-        List<Monitoring.Event> stored = source.storedEvents();
-        Set<Monitoring.Event> before = seen;
+        List<ClusterEvent> stored = source.storedEvents();
+        Set<ClusterEvent> before = seen;
         boolean beyondEnd = before == null && !stored.isEmpty() && after > stored.getLast().seq();
         // A number beyond the end comes from an earlier numbering, unless this member lags behind.
         if (stored.isEmpty() || (beyondEnd && !current)) {
             return List.of();
         }
-        List<Monitoring.Event> news =
+        List<ClusterEvent> news =
                 stored.stream()
                         .filter(
                                 event ->

@@ -1,11 +1,11 @@
-package io.tamada.rest.document;
+package io.tamada.features.observability.http;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.rest.AgentFacts;
+import io.tamada.rest.document.DocumentHeader;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -59,24 +59,27 @@ public record WhyDocument(
                     transition.at(),
                     transition.rule(),
                     transition.sentence(),
-                    Fields.unlessEmpty(transition.because()));
+                    transition.because().isEmpty() ? null : transition.because());
         }
     }
 
-    public static WhyDocument of(DocumentHeader header, Snapshot snapshot, AgentFacts.Why why) {
+    static WhyDocument of(
+            DocumentHeader header,
+            Snapshot snapshot,
+            Instant now,
+            @Nullable Instant since,
+            List<LeaderTerm> terms) {
         Decision decision = snapshot.decision();
-        Instant since = why.ruleSince().get();
         ClusterView view = snapshot.view();
-        List<LeaderTerm> terms = why.terms().get();
         return new WhyDocument(
                 header.scope(),
                 header.member().value(),
                 header.productVersion(),
-                why.clock().instant().truncatedTo(ChronoUnit.MILLIS),
+                now.truncatedTo(ChronoUnit.MILLIS),
                 new CurrentDecision(
                         decision.rule().code(),
                         decision.rule().sentence(),
-                        Fields.unlessEmpty(decision.because()),
+                        decision.because().isEmpty() ? null : decision.because(),
                         since == null ? null : since.truncatedTo(ChronoUnit.MILLIS)),
                 snapshot.lease() instanceof LeaderLease.Held,
                 view == null || view.leader() == null ? null : view.leader().name().value(),

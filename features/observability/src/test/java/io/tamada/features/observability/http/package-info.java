@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.observability.http;
+
+import org.jspecify.annotations.NullMarked;
