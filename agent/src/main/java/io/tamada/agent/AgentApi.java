@@ -23,14 +23,14 @@ import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
 import org.jspecify.annotations.Nullable;
 
-/// The agent's REST API, put together.
+/// Assembles the agent's REST API.
 final class AgentApi {
 
     private AgentApi() {}
 
-    /// @param control where operators' requests are written.
-    /// @param reload reads the settings again.
-    /// @param node null for an agent that is not a whole node.
+    /// @param control the DCS access through which operators' requests are written.
+    /// @param reload reloads the configuration.
+    /// @param node null unless the agent runs a node with managed etcd.
     static RestServer server(
             Shared shared,
             LinuxPostgresControl postgres,
