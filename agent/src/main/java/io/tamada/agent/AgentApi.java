@@ -9,15 +9,15 @@ import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.Secrets;
 import io.tamada.features.api.AgentEvent;
 import io.tamada.node.NodeServices;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.control.ControlPorts;
-import io.tamada.rest.control.PageRequests;
+import io.tamada.rest.control.DashboardRequests;
 import io.tamada.rest.control.PlannedStopReport;
-import io.tamada.rest.control.StartCheck;
+import io.tamada.rest.control.TrialStartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
@@ -32,7 +32,7 @@ final class AgentApi {
     /// @param reload reloads the configuration.
     /// @param node null unless the agent runs a node with managed etcd.
     static RestServer server(
-            Shared shared,
+            SharedState shared,
             LinuxPostgresControl postgres,
             FeatureHost features,
             PlannedStopReport stopReport,
@@ -53,7 +53,7 @@ final class AgentApi {
                         reads,
                         new FailsafeApi(
                                 shared::rest,
-                                shared.consent,
+                                shared.failsafeState,
                                 shared.probe,
                                 shared.clock,
                                 shared.waker::wake),
@@ -62,16 +62,16 @@ final class AgentApi {
                                 shared.snapshots,
                                 control,
                                 new HttpPeerProbe(SettingsMapping.peers(shared.settings.get())),
-                                shared.orders,
+                                shared.serverRequests,
                                 new ServerConfigCheck(shared.settings, postgres),
-                                new StartCheck(() -> postgres.restartCheck().whyNoStart()),
+                                new TrialStartCheck(() -> postgres.restartCheck().whyNoStart()),
                                 shared.clock,
                                 shared.waker::wake,
                                 reload,
                                 shared.restarts,
-                                new PageRequests(
+                                new DashboardRequests(
                                         shared.snapshots,
-                                        new WebQuestions(
+                                        new WebRequests(
                                                 SettingsMapping.peers(shared.settings.get())),
                                         () -> inspect(postgres)),
                                 stopReport,
@@ -80,12 +80,12 @@ final class AgentApi {
         server.provide(features);
         if (node != null) {
             reads.ofNode(node::membership);
-            server.provide(node.greetings());
+            server.provide(node.handshakes());
         }
         return server;
     }
 
-    private static AgentFacts facts(Shared shared, FeatureMonitoring monitoring) {
+    private static AgentFacts facts(SharedState shared, FeatureMonitoring monitoring) {
         AgentLog log = AgentLog.installed();
         return new AgentFacts(
                 shared::storeLastSeenEpochSeconds,

@@ -20,13 +20,13 @@ final class FeatureMonitoring implements Monitoring {
     }
 
     @Override
-    public @Nullable Past past() {
+    public @Nullable ClusterPast past() {
         Observability feature = features.find(Observability.class);
         if (feature == null || !feature.events().hasRead()) {
             return null;
         }
         EventLog log = feature.events().log();
-        return new Past(log.count(EventKind.FAILOVER), log.told().members().keySet());
+        return new ClusterPast(log.count(EventKind.FAILOVER), log.told().members().keySet());
     }
 
     @Override

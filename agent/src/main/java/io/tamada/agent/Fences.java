@@ -1,21 +1,21 @@
 package io.tamada.agent;
 
-import io.tamada.agent.fencing.Deadman;
 import io.tamada.agent.fencing.FencedServer;
-import io.tamada.agent.fencing.FencingLadder;
+import io.tamada.agent.fencing.FencingLayers;
+import io.tamada.agent.fencing.FencingThread;
 import io.tamada.agent.fencing.LinuxWatchdog;
 import io.tamada.agent.guard.Guard;
-import io.tamada.agent.guard.GuardProgram;
+import io.tamada.agent.guard.GuardBinary;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.WatchdogSettings;
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.core.port.Fencing;
 import io.tamada.platform.os.PipeWatchdog;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.PosixWatchdog;
 import io.tamada.postgres.LinuxPostgresControl;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -29,69 +29,70 @@ final class Fences implements AutoCloseable {
     /// How long an adopted primary may run before its lease is confirmed.
     private static final Duration GRACE_AT_START = Duration.ofSeconds(10);
 
-    private final Deadman deadman;
+    private final FencingThread fencingThread;
     private final @Nullable Guard guard;
-    private final Fencing ladder;
+    private final Fencing layers;
 
-    /// @param onStrike called when the guard has stopped the server.
+    /// @param onFencing called when the guard has stopped the server.
     Fences(
             AgentSettings settings,
             LinuxPostgresControl postgres,
-            Shared shared,
-            Consumer<Guard.Strike> onStrike) {
-        this.guard = guard(settings, postgres, shared, onStrike);
-        this.ladder = new FencingLadder(guard, watchdog(settings.watchdog(), shared));
-        this.deadman =
-                new Deadman(
+            SharedState shared,
+            Consumer<Guard.FencingEvent> onFencing) {
+        this.guard = guard(settings, postgres, shared, onFencing);
+        this.layers = new FencingLayers(guard, watchdog(settings.watchdog(), shared));
+        this.fencingThread =
+                new FencingThread(
                         shared.deadline,
-                        new Server(postgres, guard),
+                        new FencedInstance(postgres, guard),
                         shared.clock,
                         shared::isPaused,
                         GRACE_AT_START);
-        shared.deadman = deadman;
+        shared.fencingThread = fencingThread;
     }
 
     /// Returns the fencing layers outside this process, which the HA loop arms with its lease.
-    Fencing ladder() {
-        return ladder;
+    Fencing layers() {
+        return layers;
     }
 
     void start() {
-        deadman.start();
+        fencingThread.start();
     }
 
     static Path guardDirectory(AgentSettings settings) {
-        return PostgresSettings.beside(settings.postgresql().dataDirectory()).resolve("guard");
+        return InstanceSettings.stateDirectoryOf(settings.postgresql().dataDirectory())
+                .resolve("guard");
     }
 
     /// Starts and returns the guard, or returns null if the guard is turned off.
     private static @Nullable Guard guard(
             AgentSettings settings,
             LinuxPostgresControl postgres,
-            Shared shared,
-            Consumer<Guard.Strike> onStrike) {
+            SharedState shared,
+            Consumer<Guard.FencingEvent> onFencing) {
         Path place = guardDirectory(settings);
-        Mode mode = settings.tamada().guard();
-        if (mode == Mode.OFF) {
+        FencingMode mode = settings.tamada().guard();
+        if (mode == FencingMode.OFF) {
             Guard.retireAll(place);
             return null;
         }
         Guard guard =
                 new Guard(
-                        GuardProgram.ofThisInstallation(),
+                        GuardBinary.ofThisInstallation(),
                         place,
                         () -> postgres.processes().directory(),
                         () -> postgres.processes().whyUnseen(),
                         mode,
                         shared.clock,
-                        onStrike);
+                        onFencing);
         guard.start();
         return guard;
     }
 
     /// Returns the kernel watchdog, or null if it is turned off.
-    private static @Nullable LinuxWatchdog watchdog(WatchdogSettings wanted, Shared shared) {
-        return wanted.mode() == Mode.OFF
+    private static @Nullable LinuxWatchdog watchdog(WatchdogSettings wanted, SharedState shared) {
+        return wanted.mode() == FencingMode.OFF
                 ? null
                 : new LinuxWatchdog(
                         wanted.mode(),
@@ -104,7 +105,7 @@ final class Fences implements AutoCloseable {
     }
 
     /// Adapts the local server for the fencing thread.
-    private record Server(LinuxPostgresControl postgres, @Nullable Guard guard)
+    private record FencedInstance(LinuxPostgresControl postgres, @Nullable Guard guard)
             implements FencedServer {
 
         @Override
@@ -114,7 +115,7 @@ final class Fences implements AutoCloseable {
 
         @Override
         public boolean isGuarded() {
-            return guard != null && guard.rung().state() == FencingStatus.State.ARMED;
+            return guard != null && guard.layer().state() == FencingStatus.LayerState.ARMED;
         }
 
         @Override
@@ -130,7 +131,7 @@ final class Fences implements AutoCloseable {
 
     @Override
     public void close() {
-        deadman.close();
+        fencingThread.close();
         if (guard != null) {
             guard.close();
         }

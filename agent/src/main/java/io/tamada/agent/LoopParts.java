@@ -6,9 +6,9 @@ import io.tamada.agent.run.LogJournal;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.loop.DcsOutagePorts;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.StoreLossPorts;
 import io.tamada.core.member.MemberProfile;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.ClusterStore;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Assembles the HA loop from the ports through which it observes and acts.
 record LoopParts(
         AgentSettings settings,
-        Shared shared,
+        SharedState shared,
         LinuxPostgresControl postgres,
         ClusterRecordFile record,
         Consumer<AgentEvent> events,
@@ -39,13 +39,13 @@ record LoopParts(
     /// @param identity the ID of this installation, which is stored next to the data directory.
     HaLoop loop(ClusterStore store, Fencing fences, String identity) {
         return new HaLoop(
-                new HaLoop.Ports(
+                new HaLoop.LoopPorts(
                         store,
                         postgres,
                         peers,
                         fences,
                         storeLoss(),
-                        shared.orders,
+                        shared.serverRequests,
                         poolers,
                         shared.clock,
                         new LogJournal(overrule(), events, shared.clock)),
@@ -70,10 +70,10 @@ record LoopParts(
         return profile.withProxyUrl("postgres://" + pooler + "/" + now.postgresql().database());
     }
 
-    private StoreLossPorts storeLoss() {
-        return new StoreLossPorts(
+    private DcsOutagePorts storeLoss() {
+        return new DcsOutagePorts(
                 new HttpFailsafePeers(SettingsMapping.peers(settings), () -> shared.rest().login()),
-                shared.consent,
+                shared.failsafeState,
                 record,
                 LoopParts::clusterConfig);
     }

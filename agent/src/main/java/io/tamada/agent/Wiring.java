@@ -4,14 +4,14 @@ import io.tamada.agent.feature.AgentServices;
 import io.tamada.agent.feature.FeatureHost;
 import io.tamada.agent.feature.PlannedStopHooks;
 import io.tamada.agent.guard.Guard;
-import io.tamada.agent.release.ReleaseOrder;
+import io.tamada.agent.release.ReleaseRequest;
 import io.tamada.agent.release.ReleaseWatch;
-import io.tamada.agent.run.LateControlStore;
+import io.tamada.agent.run.DeferredControlStore;
+import io.tamada.agent.run.EtcdV2Check;
 import io.tamada.agent.run.LoopThread;
 import io.tamada.agent.run.NameCheck;
-import io.tamada.agent.run.OlderStore;
 import io.tamada.agent.run.Reload;
-import io.tamada.agent.run.SoleAgent;
+import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.LeaderKey;
@@ -27,7 +27,7 @@ import io.tamada.core.port.ClusterStore;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.PatroniClusterStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.UnusableCertificateException;
@@ -38,15 +38,15 @@ import io.tamada.features.api.Feature.CloseReason;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.node.DepartureCheck;
 import io.tamada.node.NodeServices;
-import io.tamada.platform.http.WebQuestions;
-import io.tamada.platform.log.Critical;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.platform.log.CriticalLog;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.runtime.Signals;
 import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.peer.HttpPeerProbe;
 import java.io.IOException;
@@ -77,20 +77,20 @@ public final class Wiring {
 
     /// How long the wake-up after a write of the cluster record may be delayed. The record is
     /// written twice during a leader change, which does not wait for it.
-    private static final Duration RECORD_NEWS = Duration.ofMillis(200);
+    private static final Duration RECORD_WAKE_DELAY = Duration.ofMillis(200);
 
     private final AgentSettings settings;
     private final @Nullable NodeServices node;
     private final Systemd manager = new Systemd(System.getenv());
-    private final Shared shared;
+    private final SharedState shared;
     private final Reload reload;
     private final LinuxPostgresControl postgres;
     private final ClusterRecordFile record;
     private final FeatureHost features;
-    private final LateControlStore control = new LateControlStore();
+    private final DeferredControlStore control = new DeferredControlStore();
     private final PlannedStopHooks stopHooks;
     private final RestServer rest;
-    private final Succession succession;
+    private final HotRestart hotRestart;
     private final ReleaseWatch release;
     private volatile AgentSettings startedWith;
     private volatile boolean stopping;
@@ -112,35 +112,35 @@ public final class Wiring {
             @Nullable Path configFile,
             @Nullable NodeServices node,
             Consumer<Snapshot> observer) {
-        Path programs = StartCheck.programs(settings);
-        return programs == null
+        Path binDirectory = StartupCheck.binaries(settings);
+        return binDirectory == null
                 ? BAD_CONFIGURATION
-                : new Wiring(settings, configFile, programs, node, observer).run();
+                : new Wiring(settings, configFile, binDirectory, node, observer).run();
     }
 
     private Wiring(
             AgentSettings settings,
             @Nullable Path configFile,
-            Path programs,
+            Path binDirectory,
             @Nullable NodeServices node,
             Consumer<Snapshot> observer) {
         Path data = settings.postgresql().dataDirectory();
-        Path beside = PostgresSettings.beside(data);
+        Path beside = InstanceSettings.stateDirectoryOf(data);
         this.settings = settings;
         this.startedWith = settings;
         this.node = node;
-        this.shared = new Shared(settings, observer.andThen(this::observed));
+        this.shared = new SharedState(settings, observer.andThen(this::observed));
         this.reload = new Reload(settings, configFile, this::takeOver);
         this.postgres =
                 new LinuxPostgresControl(
-                        SettingsMapping.postgres(shared.settings, programs),
+                        SettingsMapping.postgres(shared.settings, binDirectory),
                         shared.clock,
                         shared.probe,
                         shared::serverChanged,
                         () -> SettingsMapping.scripts(shared.settings.get()),
                         shared::isRestarting,
                         shared::mayWrite);
-        WebQuestions members = new WebQuestions(SettingsMapping.peers(settings));
+        WebRequests members = new WebRequests(SettingsMapping.peers(settings));
         this.features =
                 FeatureHost.load(
                         new AgentServices(
@@ -159,34 +159,34 @@ public final class Wiring {
                         data,
                         settings.scope(),
                         settings.name(),
-                        () -> shared.waker.wakeWithin(RECORD_NEWS));
+                        () -> shared.waker.wakeWithin(RECORD_WAKE_DELAY));
         this.rest =
                 AgentApi.server(
                         shared, postgres, features, stopHooks, control, this::readAgain, node);
-        this.succession = new Succession(shared, data);
-        this.release = new ReleaseWatch(Fences.guardDirectory(settings), this::releaseOrder);
+        this.hotRestart = new HotRestart(shared, data);
+        this.release = new ReleaseWatch(Fences.guardDirectory(settings), this::releaseRequest);
     }
 
     private int run() {
         Signals.onReload(this::reload);
-        Signals.onRestart(succession::ask);
+        Signals.onRestart(hotRestart::request);
         manager.ready();
         // A node with managed etcd does not know its address yet, and its name is unique.
-        String taken = node == null ? StartCheck.whyAddressTaken(settings) : null;
+        String taken = node == null ? StartupCheck.whyAddressTaken(settings) : null;
         if (taken != null) {
-            Critical.say(Wiring.class, taken);
+            CriticalLog.log(Wiring.class, taken);
             return REFUSED;
         }
-        String elsewhere = OlderStore.whyNotHere(settings);
+        String elsewhere = EtcdV2Check.whyNotHere(settings);
         if (elsewhere != null) {
             LOG.error("{}", elsewhere);
             return BAD_CONFIGURATION;
         }
         // Before this point, nothing has started that needs a clean shutdown.
         Signals.onStop(this::stop);
-        if (succession.hasStandIn()) {
-            succession.relieveStandIn(rest);
-        } else if (rest.start() instanceof RestServer.Started.Refused(String reason)) {
+        if (hotRestart.hasStandIn()) {
+            hotRestart.relieveStandIn(rest);
+        } else if (rest.start() instanceof RestServer.ListenResult.Refused(String reason)) {
             LOG.error("{}", reason);
             return REFUSED;
         }
@@ -220,11 +220,11 @@ public final class Wiring {
     /// @return why the server or the state directory cannot be used; null if both can.
     private @Nullable String openServer() {
         Path data = settings.postgresql().dataDirectory();
-        Path beside = PostgresSettings.beside(data);
+        Path beside = InstanceSettings.stateDirectoryOf(data);
         try {
             String unclear = postgres.start();
             if (unclear == null) {
-                unclear = SoleAgent.whyNot(data, beside);
+                unclear = SingleAgentCheck.whyNot(data, beside);
             }
             if (unclear == null) {
                 record.open();
@@ -263,9 +263,9 @@ public final class Wiring {
 
     /// @param settled the settings after all addresses have been determined.
     private int runWithStore(AgentSettings settled) throws IOException, InterruptedException {
-        EtcdSettings store = SettingsMapping.etcd(settled.etcd3());
+        EtcdClientSettings store = SettingsMapping.etcd(settled.etcd3());
         try (EtcdConnection etcd = follow(EtcdConnection.open(store));
-                EtcdConnection beside = follow(etcd.openBeside(store))) {
+                EtcdConnection beside = follow(etcd.openAdditional(store))) {
             var operators =
                     new PatroniControlStore(beside.kv(), settings.namespace(), settings.scope());
             control.connect(operators);
@@ -290,8 +290,8 @@ public final class Wiring {
                         profile,
                         peers,
                         () -> !(postgres.observe().directory() instanceof DataDirectory.Empty));
-        Fences fences = new Fences(settings, postgres, shared, this::guardStruck);
-        HaLoop turns =
+        Fences fences = new Fences(settings, postgres, shared, this::guardFired);
+        HaLoop cycles =
                 new LoopParts(
                                 settings,
                                 shared,
@@ -300,23 +300,23 @@ public final class Wiring {
                                 features::publish,
                                 peers,
                                 stopHooks)
-                        .loop(store(etcd, name), fences.ladder(), profile.identity());
-        loop = turns;
+                        .loop(store(etcd, name), fences.layers(), profile.identity());
+        loop = cycles;
         if (stopping) {
-            turns.requestShutdown();
+            cycles.requestShutdown();
         }
         watch(etcd);
         fences.start();
         features.publish(new AgentEvent.LoopStarted(etcd::unreachable, etcd::raftTerm));
         try {
-            Action.Exit exit = new LoopThread(turns, shared.waker, () -> endBy(name)).run();
-            if (exit.code() == Succession.EXIT_CODE) {
+            Action.Exit exit = new LoopThread(cycles, shared.waker, () -> endBy(name)).run();
+            if (exit.code() == HotRestart.EXIT_CODE) {
                 LOG.info("{}", exit.reason());
             } else if (exit.code() != 0) {
-                Critical.say(Wiring.class, exit.reason());
+                CriticalLog.log(Wiring.class, exit.reason());
             }
             // PostgreSQL keeps running for the next agent, and in a paused cluster.
-            if (exit.code() != Succession.EXIT_CODE && !shared.isPaused()) {
+            if (exit.code() != HotRestart.EXIT_CODE && !shared.isPaused()) {
                 features.close(CloseReason.SERVER_STOPPED);
                 postgres.archiveBeforeExit();
             } else {
@@ -341,10 +341,10 @@ public final class Wiring {
         return new PatroniClusterStore(
                 etcd.kv(), shared.clock, settings.namespace(), settings.scope(), settings.name()) {
             @Override
-            public ReadOutcome read(Duration timeout) {
+            public ReadResult read(Duration timeout) {
                 Monotonic sent = shared.clock.now();
-                ReadOutcome read = super.read(timeout);
-                if (read instanceof ReadOutcome.View) {
+                ReadResult read = super.read(timeout);
+                if (read instanceof ReadResult.View) {
                     features.publish(new AgentEvent.StoreRead(sent.until(shared.clock.now())));
                 }
                 return name.checked(departure.checked(read));
@@ -364,7 +364,7 @@ public final class Wiring {
                                 shared.probe.demand();
                             }
                             if (keys.wakes(settings.name(), key, before, after)) {
-                                shared.waker.wakeWithin(keys.patience(key, after));
+                                shared.waker.wakeWithin(keys.wakeDelay(key, after));
                             }
                         },
                         () -> {
@@ -374,8 +374,8 @@ public final class Wiring {
                         });
     }
 
-    private ReleaseOrder releaseOrder(LeaderKey key) {
-        return new ReleaseOrder(
+    private ReleaseRequest releaseRequest(LeaderKey key) {
+        return new ReleaseRequest(
                 SettingsMapping.etcd(shared.settings.get().etcd3()),
                 node == null ? List.of() : node.storeUrls().get(),
                 settings.namespace(),
@@ -388,15 +388,15 @@ public final class Wiring {
         if (taken != null) {
             return new Action.Exit(REFUSED, taken);
         }
-        return stopping ? null : succession.afterTurn();
+        return stopping ? null : hotRestart.afterCycle();
     }
 
     // --- Callbacks that can run at any time ---
 
     /// Called after every HA loop cycle.
     private void observed(Snapshot snapshot) {
-        shared.wakeDeadman();
-        tellServer(snapshot);
+        shared.wakeFencingThread();
+        notifyServer(snapshot);
         features.publish(snapshot);
         release.observed(snapshot, postgres.processes().postmaster());
         // The HA loop reads the DCS once per cycle in any case.
@@ -405,11 +405,11 @@ public final class Wiring {
         }
     }
 
-    private void guardStruck(Guard.Strike strike) {
-        features.publish(new AgentEvent.GuardFenced(strike.at(), strike.lateness()));
+    private void guardFired(Guard.FencingEvent fencing) {
+        features.publish(new AgentEvent.GuardFenced(fencing.at(), fencing.lateness()));
     }
 
-    private void tellServer(Snapshot snapshot) {
+    private void notifyServer(Snapshot snapshot) {
         if (snapshot.wantsFreshStatus()) {
             shared.probe.demand();
         }
@@ -419,7 +419,7 @@ public final class Wiring {
         postgres.leadsStandbyCluster(self != null && self.role() == MemberRole.STANDBY_LEADER);
         if (snapshot.decision().rule() == RuleId.LEADER_HANDS_OVER
                 || snapshot.decision().rule() == RuleId.SYNC_SERVER_DIED) {
-            postgres.handedOver();
+            postgres.steppedDown();
         }
     }
 

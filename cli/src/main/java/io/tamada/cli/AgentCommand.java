@@ -62,7 +62,8 @@ final class AgentCommand implements Callable<Integer> {
     private static int run(SettingsResult.Loaded loaded, @Nullable Path file) {
         UncaughtFailure.install();
         AgentSettings settings = loaded.settings();
-        Privileges.Result privileges = Privileges.dropFor(settings.postgresql().dataDirectory());
+        Privileges.DropResult privileges =
+                Privileges.dropFor(settings.postgresql().dataDirectory());
         if (privileges instanceof Privileges.Refused(String reason)) {
             System.err.println(reason);
             return ExitCodes.BAD_CONFIGURATION;

@@ -75,8 +75,8 @@ public final class CommandLines {
                 RemoveCommand.class,
                 ClusterRoleCommand.Demote.class,
                 ClusterRoleCommand.Promote.class,
-                LeaderCommand.Switchover.class,
-                LeaderCommand.Failover.class,
+                LeaderCommand.SwitchoverCommand.class,
+                LeaderCommand.FailoverCommand.class,
                 PauseCommand.On.class,
                 PauseCommand.Off.class,
                 RestartCommand.class,
@@ -126,8 +126,10 @@ public final class CommandLines {
     private static void refuseEmpty(ParseResult given) {
         for (ParseResult one = given; one != null; one = one.subcommand()) {
             for (ArgSpec argument : one.matchedArgs()) {
-                boolean said = argument.arity().max() > 0 && !MAY_BE_EMPTY.contains(name(argument));
-                if (said && argument.originalStringValues().stream().anyMatch(String::isBlank)) {
+                boolean reported =
+                        argument.arity().max() > 0 && !MAY_BE_EMPTY.contains(name(argument));
+                if (reported
+                        && argument.originalStringValues().stream().anyMatch(String::isBlank)) {
                     throw new ParameterException(
                             one.commandSpec().commandLine(),
                             "%s: found nothing, expected %s"

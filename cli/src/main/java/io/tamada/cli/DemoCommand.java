@@ -87,7 +87,7 @@ final class DemoCommand implements Callable<Integer> {
             throw usage("--bin-dir: no postgres and initdb in " + postgresBin);
         }
         return Demo.run(
-                new Demo.Options(
+                new Demo.DemoOptions(
                         nodes,
                         keep,
                         runFor,
@@ -99,8 +99,8 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private void check(String option, int count) {
-        if (count < 1 || count > Demo.MOST_NODES) {
-            throw usage("%s: %d is not between 1 and %d".formatted(option, count, Demo.MOST_NODES));
+        if (count < 1 || count > Demo.MAX_NODES) {
+            throw usage("%s: %d is not between 1 and %d".formatted(option, count, Demo.MAX_NODES));
         }
     }
 

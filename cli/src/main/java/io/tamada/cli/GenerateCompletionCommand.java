@@ -21,7 +21,7 @@ final class GenerateCompletionCommand implements Callable<Integer> {
         ZSH
     }
 
-    static final class Names implements Iterable<String> {
+    static final class ShellNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
             return List.of("bash", "zsh").iterator();
@@ -30,7 +30,7 @@ final class GenerateCompletionCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "bash|zsh",
-            completionCandidates = Names.class,
+            completionCandidates = ShellNames.class,
             description = "For which shell.")
     private Shell shell = Shell.BASH;
 

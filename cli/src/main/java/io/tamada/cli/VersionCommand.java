@@ -3,11 +3,11 @@ package io.tamada.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.run.Version;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
 import io.tamada.command.RoleChoice;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,33 +19,33 @@ import picocli.CommandLine.Parameters;
         name = "version",
         description = "Show the version, and those that the members of a cluster run.",
         footer = {"", "Example: tamada -c CONFIG.yml version CLUSTER"})
-final class VersionCommand extends StoreCommand {
+final class VersionCommand extends DcsCommand {
 
     @Parameters(
             arity = "0..*",
             paramLabel = "CLUSTER [MEMBER...]",
             description = "Whose members are asked, and which; default: all of them.")
-    private List<String> words = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         print("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
-        if (words.isEmpty()) {
+        if (arguments.isEmpty()) {
             return;
         }
         print("\n");
-        StoreSettings settings = store.settings();
+        DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
-        List<String> wanted = words.subList(1, words.size());
-        var view = StoreOptions.read(settings, words.getFirst()).view();
+        List<String> wanted = arguments.subList(1, arguments.size());
+        var view = DcsOptions.read(settings, arguments.getFirst()).view();
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {
-                print(member.name() + ": " + said(api.get(member, "/patroni")) + "\n");
+                print(member.name() + ": " + reportedVersion(api.get(member, "/patroni")) + "\n");
             }
         }
     }
 
-    private static String said(MemberApi.Answer answer) {
+    private static String reportedVersion(MemberApi.MemberApiResponse answer) {
         if (answer.status() == 0) {
             return "failed to get version: " + answer.text();
         }

@@ -93,12 +93,16 @@ class CommandLinesTest {
         for (String state : List.of("creating replica", "starting", "stopped")) {
             assertThat(
                             ReinitCommand.isDone(
-                                    new MemberApi.Answer(503, "{\"state\": \"" + state + "\"}")))
+                                    new MemberApi.MemberApiResponse(
+                                            503, "{\"state\": \"" + state + "\"}")))
                     .isFalse();
         }
-        assertThat(ReinitCommand.isDone(new MemberApi.Answer(200, "{\"state\": \"running\"}")))
+        assertThat(
+                        ReinitCommand.isDone(
+                                new MemberApi.MemberApiResponse(200, "{\"state\": \"running\"}")))
                 .isTrue();
-        assertThat(ReinitCommand.isDone(new MemberApi.Answer(0, "connection refused"))).isFalse();
+        assertThat(ReinitCommand.isDone(new MemberApi.MemberApiResponse(0, "connection refused")))
+                .isFalse();
     }
 
     @ParameterizedTest

@@ -23,13 +23,13 @@ final class DemoCommandTest {
                 "--bin-dir=/tmp,  --bin-dir: no postgres and initdb in /tmp",
                 "--unknown,       Unknown option: '--unknown'"
             })
-    void aMistakeInTheOptionsIsExitCodeTwoAndStartsNothing(String option, String complaint) {
+    void aMistakeInTheOptionsIsExitCodeTwoAndStartsNothing(String option, String lastError) {
         var err = new StringWriter();
         int exitCode =
                 new CommandLine(new DemoCommand()).setErr(new PrintWriter(err)).execute(option);
 
         assertThat(exitCode).isEqualTo(2);
-        assertThat(err.toString()).contains(complaint);
+        assertThat(err.toString()).contains(lastError);
     }
 
     @Test

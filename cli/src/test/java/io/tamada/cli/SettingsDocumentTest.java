@@ -181,7 +181,7 @@ class SettingsDocumentTest {
         return switch (setting.defaultValue()) {
             case null -> setting.defaultText() == null ? "" : setting.defaultText();
             case Object value when setting.type() instanceof SettingType.ChoiceType<?> choice ->
-                    code(choice.word(value));
+                    code(choice.label(value));
             case Duration time ->
                     code(
                             time.toMillisPart() == 0

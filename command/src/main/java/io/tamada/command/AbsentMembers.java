@@ -54,7 +54,7 @@ public final class AbsentMembers {
         if (!isNewest) {
             return "it is a former leader";
         }
-        LeaderTerm.Turn ended = term.ended();
+        LeaderTerm.Transition ended = term.ended();
         return ended == null
                 ? "it became the leader at %s and did not record a step-down"
                         .formatted(term.began().at())
@@ -62,7 +62,7 @@ public final class AbsentMembers {
     }
 
     private static boolean isLate(LeaderTerm term, Instant now) {
-        LeaderTerm.Turn ended = term.ended();
+        LeaderTerm.Transition ended = term.ended();
         Instant last = instant(ended == null ? term.began().at() : ended.at());
         return last == null || last.plus(LED_LATELY).isAfter(now);
     }

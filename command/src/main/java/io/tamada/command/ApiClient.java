@@ -34,7 +34,7 @@ public final class ApiClient {
             Class<T> responseType) {
         String body =
                 request == null ? "" : new String(ApiJson.bytes(request), StandardCharsets.UTF_8);
-        MemberApi.Answer answer = members.send(member, method, path, body);
+        MemberApi.MemberApiResponse answer = members.send(member, method, path, body);
         if (answer.status() == 0) {
             return new ApiResult.Unanswered<>(answer.text(), answer.mayBeDone());
         }
@@ -49,10 +49,11 @@ public final class ApiClient {
                                         .formatted(member.name(), method, path, answer.status())));
     }
 
-    private static <T> @Nullable ApiResult<T> decode(MemberApi.Answer answer, Class<T> type) {
+    private static <T> @Nullable ApiResult<T> decode(
+            MemberApi.MemberApiResponse answer, Class<T> type) {
         try {
             JsonNode json = ApiJson.MAPPER.readTree(answer.text());
-            if (!answer.isGood()) {
+            if (!answer.isSuccess()) {
                 return json.path("code").isTextual() && json.path("detail").isTextual()
                         ? new ApiResult.Rejected<>(ApiJson.MAPPER.treeToValue(json, Problem.class))
                         : null;

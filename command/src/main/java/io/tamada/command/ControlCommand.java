@@ -2,7 +2,7 @@ package io.tamada.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The base class of the commands that change something through the REST API of the members.
-public abstract class ControlCommand extends StoreCommand {
+public abstract class ControlCommand extends DcsCommand {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -22,23 +22,24 @@ public abstract class ControlCommand extends StoreCommand {
     protected boolean force;
 
     /// The cluster that a command acts on, and the client for its members.
-    public record Place(String scope, StoreSettings settings, MemberApi api, ClusterView view) {
+    public record ClusterContext(
+            String scope, DcsSettings settings, MemberApi api, ClusterView view) {
 
         public @Nullable Member leader() {
             return view.leaderMember();
         }
 
-        public Member member(String name) throws StoreOptions.Failure {
+        public Member member(String name) throws DcsOptions.CommandException {
             Member member = view.member(name);
             if (member == null) {
-                throw new StoreOptions.Failure(1, "No " + name + " among provided members");
+                throw new DcsOptions.CommandException(1, "No " + name + " among provided members");
             }
             return member;
         }
 
         /// Reads the current state of the cluster.
-        public ClusterView look() throws StoreOptions.Failure {
-            return ControlCommand.look(settings, scope);
+        public ClusterView refresh() throws DcsOptions.CommandException {
+            return ControlCommand.readCluster(settings, scope);
         }
 
         public boolean isPaused() {
@@ -59,44 +60,46 @@ public abstract class ControlCommand extends StoreCommand {
 
     /// Sends the request to one member after another until one responds, and warns about each
     /// member that does not.
-    protected MemberApi.Answer askAny(
-            Place place, List<Member> members, String method, String path, String body) {
-        return place.api().askAny(members, method, path, body, this::warn);
+    protected MemberApi.MemberApiResponse sendToAny(
+            ClusterContext place, List<Member> members, String method, String path, String body) {
+        return place.api().sendToAny(members, method, path, body, this::warn);
     }
 
-    protected Place place(StoreOptions store, @Nullable String named) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
-        String scope = StoreOptions.scope(named, settings);
-        ClusterView view = look(settings, scope);
+    protected ClusterContext place(DcsOptions store, @Nullable String named)
+            throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
+        String scope = DcsOptions.scope(named, settings);
+        ClusterView view = readCluster(settings, scope);
         if (view.members().isEmpty()) {
-            throw new StoreOptions.Failure(1, scope + " cluster doesn't have any members");
+            throw new DcsOptions.CommandException(1, scope + " cluster doesn't have any members");
         }
-        return new Place(scope, settings, new MemberApi(settings), view);
+        return new ClusterContext(scope, settings, new MemberApi(settings), view);
     }
 
-    protected void showTopology(Place place) throws StoreOptions.Failure {
+    protected void showTopology(ClusterContext place) throws DcsOptions.CommandException {
         print("Current cluster topology\n");
         printTable(place);
     }
 
-    protected void printTable(Place place) throws StoreOptions.Failure {
+    protected void printTable(ClusterContext place) throws DcsOptions.CommandException {
         print(
-                new MemberRows(StoreOptions.read(place.settings(), place.scope()))
-                        .write(Format.PRETTY, false));
+                new MemberRows(DcsOptions.read(place.settings(), place.scope()))
+                        .write(OutputFormat.PRETTY, false));
     }
 
-    private static ClusterView look(StoreSettings settings, String scope)
-            throws StoreOptions.Failure {
-        return StoreOptions.read(settings, scope).view();
+    private static ClusterView readCluster(DcsSettings settings, String scope)
+            throws DcsOptions.CommandException {
+        return DcsOptions.read(settings, scope).view();
     }
 
     /// Prints the table of all members, then returns those that have the role and, if `names` is
     /// not empty, one of the names.
-    protected List<Member> members(Place place, RoleChoice role, List<String> names)
-            throws StoreOptions.Failure {
+    protected List<Member> members(ClusterContext place, RoleChoice role, List<String> names)
+            throws DcsOptions.CommandException {
         List<Member> having = role.among(place.view());
         if (having.isEmpty() && names.isEmpty()) {
-            throw new StoreOptions.Failure(1, place.scope() + " cluster doesn't have any members");
+            throw new DcsOptions.CommandException(
+                    1, place.scope() + " cluster doesn't have any members");
         }
         printTable(place);
         List<Member> members =
@@ -104,12 +107,13 @@ public abstract class ControlCommand extends StoreCommand {
                         .filter(one -> names.isEmpty() || names.contains(one.name().value()))
                         .toList();
         if (members.isEmpty()) {
-            throw new StoreOptions.Failure(1, "No " + role.word() + " among provided members");
+            throw new DcsOptions.CommandException(
+                    1, "No " + role.label() + " among provided members");
         }
         return members;
     }
 
-    protected void confirm(String action, List<Member> members) throws StoreOptions.Failure {
+    protected void confirm(String action, List<Member> members) throws DcsOptions.CommandException {
         confirm(
                 "Are you sure you want to %s members %s?".formatted(action, names(members)),
                 "Aborted " + action);
@@ -123,9 +127,9 @@ public abstract class ControlCommand extends StoreCommand {
     /// declined.
     ///
     /// @param no the error message for that case.
-    protected void confirm(String question, String no) throws StoreOptions.Failure {
+    protected void confirm(String question, String no) throws DcsOptions.CommandException {
         if (!force && !dialogue().confirm(question)) {
-            throw new StoreOptions.Failure(1, no);
+            throw new DcsOptions.CommandException(1, no);
         }
     }
 
@@ -138,16 +142,17 @@ public abstract class ControlCommand extends StoreCommand {
     }
 
     /// @return whether the request succeeded.
-    protected boolean report(String action, Member member, MemberApi.Answer answer) {
+    protected boolean report(String action, Member member, MemberApi.MemberApiResponse answer) {
         print(
-                (answer.isGood()
+                (answer.isSuccess()
                                 ? "Success: %s for member %s".formatted(action, member.name())
                                 : failed(action, member, answer))
                         + "\n");
-        return answer.isGood();
+        return answer.isSuccess();
     }
 
-    protected static String failed(String action, Member member, MemberApi.Answer answer) {
+    protected static String failed(
+            String action, Member member, MemberApi.MemberApiResponse answer) {
         return "Failed: %s for member %s, status code=%d, (%s)"
                 .formatted(action, member.name(), answer.status(), answer.text());
     }

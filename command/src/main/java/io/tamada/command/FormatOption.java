@@ -8,12 +8,12 @@ public final class FormatOption {
     @Option(
             names = {"-f", "--format"},
             defaultValue = "pretty",
-            converter = Format.Converter.class,
-            completionCandidates = Format.Words.class,
+            converter = OutputFormat.FormatConverter.class,
+            completionCandidates = OutputFormat.FormatCandidates.class,
             description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private Format format = Format.PRETTY;
+    private OutputFormat format = OutputFormat.PRETTY;
 
-    public Format format() {
+    public OutputFormat format() {
         return format;
     }
 }

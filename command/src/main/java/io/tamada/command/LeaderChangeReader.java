@@ -1,7 +1,7 @@
 package io.tamada.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
@@ -33,7 +33,7 @@ public final class LeaderChangeReader {
     /// Returns null if none is in progress. The leader's API is queried only if etcd shows a sign
     /// of a problem.
     public static @Nullable LeaderChange read(
-            StoreSettings settings, String scope, ClusterView view) {
+            DcsSettings settings, String scope, ClusterView view) {
         Instant now = Instant.now();
         Evidence evidence = Evidence.none(now.toEpochMilli());
         LeaderKey key = view.leader();
@@ -58,11 +58,11 @@ public final class LeaderChangeReader {
         return new LeaderChangeDetector(view, evidence).detect();
     }
 
-    private static Evidence withAnswer(Evidence evidence, StoreSettings settings, Member leader) {
-        MemberApi.Answer answer;
+    private static Evidence withAnswer(Evidence evidence, DcsSettings settings, Member leader) {
+        MemberApi.MemberApiResponse answer;
         try {
             answer = new MemberApi(settings, API_TIMEOUT).get(leader, "/patroni");
-        } catch (StoreOptions.Failure _) {
+        } catch (DcsOptions.CommandException _) {
             // `list` works without usable certificates for the REST API.
             return evidence;
         }

@@ -1,6 +1,6 @@
 package io.tamada.command;
 
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.TermCauses;
 import java.time.Duration;
@@ -14,11 +14,11 @@ public final class LeaderHistory {
 
     private LeaderHistory() {}
 
-    public static List<LeaderTerm> read(StoreSettings settings, String scope)
-            throws StoreOptions.Failure {
-        return StoreOptions.ask(
+    public static List<LeaderTerm> read(DcsSettings settings, String scope)
+            throws DcsOptions.CommandException {
+        return DcsOptions.query(
                         settings, scope, store -> Optional.ofNullable(store.leaderTerms(TIMEOUT)))
-                .orElseThrow(() -> StoreOptions.Failure.ofStore("etcd does not answer"))
+                .orElseThrow(() -> DcsOptions.CommandException.ofStore("etcd does not answer"))
                 .all()
                 .stream()
                 .map(TermCauses::withoutUnrelated)
@@ -26,7 +26,8 @@ public final class LeaderHistory {
     }
 
     /// Returns the message of the rule and the reason why it matched, on one line.
-    public static String reason(LeaderTerm.Turn turn) {
-        return turn.sentence() + (turn.because().isEmpty() ? "" : " (" + turn.because() + ")");
+    public static String reason(LeaderTerm.Transition transition) {
+        return transition.message()
+                + (transition.because().isEmpty() ? "" : " (" + transition.because() + ")");
     }
 }

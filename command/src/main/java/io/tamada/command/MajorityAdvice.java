@@ -19,11 +19,11 @@ public final class MajorityAdvice {
     private MajorityAdvice() {}
 
     /// Returns the message of the failure, followed by the advice if it applies.
-    public static String appendedTo(StoreOptions.Failure failure, StoreOptions store) {
+    public static String appendedTo(DcsOptions.CommandException failure, DcsOptions store) {
         return failure.getMessage() + (failure.isOfStore && isManaged(store) ? "\n" + TEXT : "");
     }
 
-    private static boolean isManaged(StoreOptions store) {
+    private static boolean isManaged(DcsOptions store) {
         AgentSettings agent = store.agent();
         return agent != null && NodeVolume.hasNode(NodeVolume.of(agent));
     }

@@ -2,7 +2,7 @@ package io.tamada.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.PeerTls;
@@ -12,9 +12,9 @@ import io.tamada.platform.http.WebRequest;
 import io.tamada.platform.http.WebResponse;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.Caller;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -46,34 +46,34 @@ public final class MemberApi {
 
     /// @param status zero if there was no response; `text` then gives the reason.
     /// @param mayBeDone whether a request without a response may still have been carried out.
-    public record Answer(int status, String text, boolean mayBeDone) {
+    public record MemberApiResponse(int status, String text, boolean mayBeDone) {
 
-        public Answer(int status, String text) {
+        public MemberApiResponse(int status, String text) {
             this(status, text, false);
         }
 
-        public boolean isGood() {
+        public boolean isSuccess() {
             return status >= 200 && status < 300;
         }
 
         /// Returns the body as a JSON object, or null if it is not one.
         public @Nullable ObjectNode json() {
-            return Body.parse(text);
+            return JsonBody.parse(text);
         }
     }
 
     private final WebClient client;
     private final @Nullable String authorization;
-    private final Duration patience;
+    private final Duration timeout;
     private final Duration resultTimeout;
 
-    public MemberApi(StoreSettings settings) throws StoreOptions.Failure {
+    public MemberApi(DcsSettings settings) throws DcsOptions.CommandException {
         this(settings, AT_ONCE);
     }
 
-    /// @param patience the timeout for requests that a member answers immediately.
-    public MemberApi(StoreSettings settings, Duration patience) throws StoreOptions.Failure {
-        this.patience = patience;
+    /// @param timeout the timeout for requests that a member answers immediately.
+    public MemberApi(DcsSettings settings, Duration timeout) throws DcsOptions.CommandException {
+        this.timeout = timeout;
         this.resultTimeout = RESULT;
         client = WebClient.DEFAULT.withTls(tls(settings.tls())).withConnectTimeout(CONNECT);
         var login = settings.authentication();
@@ -81,7 +81,7 @@ public final class MemberApi {
                 login == null
                         ? null
                         : "Basic "
-                                + new RestSettings.Login(
+                                + new RestServerSettings.BasicAuth(
                                                 login.username(), login.password().reveal())
                                         .encoded();
     }
@@ -89,7 +89,7 @@ public final class MemberApi {
     private MemberApi(MemberApi other, Duration resultTimeout) {
         this.client = other.client;
         this.authorization = other.authorization;
-        this.patience = other.patience;
+        this.timeout = other.timeout;
         this.resultTimeout = resultTimeout;
     }
 
@@ -98,7 +98,7 @@ public final class MemberApi {
         return new MemberApi(this, resultTimeout.plus(time));
     }
 
-    private static SSLContext tls(StoreSettings.Tls tls) throws StoreOptions.Failure {
+    private static SSLContext tls(DcsSettings.CtlTlsFiles tls) throws DcsOptions.CommandException {
         try {
             KeyManager @Nullable [] identity = null;
             if (tls.certificate() != null) {
@@ -111,14 +111,14 @@ public final class MemberApi {
             TrustManager @Nullable [] trust = null;
             if (tls.isInsecure()) {
                 trust = PeerTls.anyPeer();
-            } else if (tls.authorities() != null) {
-                trust = PemFiles.trust(Path.of(tls.authorities()));
+            } else if (tls.caFile() != null) {
+                trust = PemFiles.trust(Path.of(tls.caFile()));
             }
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(identity, trust, null);
             return context;
         } catch (TlsFileException | GeneralSecurityException unusable) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION, "ctl: " + unusable.getMessage());
         }
     }
@@ -129,18 +129,18 @@ public final class MemberApi {
     }
 
     /// Requests a document that the member returns immediately.
-    public Answer get(Member member, String path) {
-        return send(member, "GET", path, "", patience);
+    public MemberApiResponse get(Member member, String path) {
+        return send(member, "GET", path, "", timeout);
     }
 
     /// Sends a request. Before a long wait for a result, it checks that the member responds at all.
-    public Answer send(Member member, String method, String path, String body) {
+    public MemberApiResponse send(Member member, String method, String path, String body) {
         if (!method.equals("POST") || !WITH_RESULT.contains(path)) {
-            return send(member, method, path, body, patience);
+            return send(member, method, path, body, timeout);
         }
-        Answer alive = get(member, "/liveness");
+        MemberApiResponse alive = get(member, "/liveness");
         return alive.status() == 0
-                ? new Answer(0, alive.text())
+                ? new MemberApiResponse(0, alive.text())
                 : send(member, method, path, body, resultTimeout);
     }
 
@@ -148,13 +148,13 @@ public final class MemberApi {
     /// have been carried out is not sent to another member, because it is not idempotent.
     ///
     /// @param passedOver receives a message for each member that is skipped.
-    public Answer askAny(
+    public MemberApiResponse sendToAny(
             List<Member> members,
             String method,
             String path,
             String body,
             Consumer<String> passedOver) {
-        Answer answer = new Answer(0, "no member has answered");
+        MemberApiResponse answer = new MemberApiResponse(0, "no member has answered");
         for (Member member : members) {
             answer = send(member, method, path, body);
             if (answer.status() != 0 || (answer.mayBeDone() && method.equals("POST"))) {
@@ -166,7 +166,7 @@ public final class MemberApi {
     }
 
     /// Describes why a request with this timeout has got no response.
-    public static String words(IOException failure, Duration timeout) {
+    public static String describe(IOException failure, Duration timeout) {
         if (!WebFailures.isTimeout(failure)) {
             return WebFailures.describe(failure);
         }
@@ -176,25 +176,26 @@ public final class MemberApi {
                 : "no answer within %d s".formatted(timeout.toSeconds());
     }
 
-    private Answer send(Member member, String method, String path, String body, Duration within) {
+    private MemberApiResponse send(
+            Member member, String method, String path, String body, Duration timeout) {
         if (member.apiUrl().isEmpty()) {
-            return new Answer(0, "it has no API");
+            return new MemberApiResponse(0, "it has no API");
         }
         String url = URI.create(member.apiUrl()).resolve(path).toString();
         WebRequest request =
                 WebRequest.of(method, url, method.equals("GET") ? null : body)
                         .withHeader("Content-Type", "application/json")
-                        .withHeader(Caller.OPERATOR_HEADER, Operator.name())
+                        .withHeader(Caller.OPERATOR_HEADER, OperatorIdentity.name())
                         .withHeader("Authorization", authorization);
         try {
-            WebResponse response = client.send(request, within);
-            return new Answer(response.status(), response.body());
+            WebResponse response = client.send(request, timeout);
+            return new MemberApiResponse(response.status(), response.body());
         } catch (IOException failure) {
             boolean sent = !WebFailures.wasNotSent(failure);
             boolean late = sent && WebFailures.isTimeout(failure) && !method.equals("GET");
-            return new Answer(
+            return new MemberApiResponse(
                     0,
-                    words(failure, within) + (late ? "; it may be done all the same" : ""),
+                    describe(failure, timeout) + (late ? "; it may be done all the same" : ""),
                     sent);
         }
     }

@@ -8,7 +8,7 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.wal.Lsn;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,7 +44,7 @@ public final class MemberRows {
     private final ClusterView view;
     private final String scope;
 
-    public MemberRows(StoreOptions.Cluster cluster) {
+    public MemberRows(DcsOptions.Cluster cluster) {
         this(cluster.scope(), cluster.view());
     }
 
@@ -53,7 +53,7 @@ public final class MemberRows {
         this.view = view;
     }
 
-    public String write(Format format, boolean extended) {
+    public String write(OutputFormat format, boolean extended) {
         List<Member> members = new ArrayList<>(view.members());
         members.sort(Comparator.comparing(member -> member.name().value()));
         List<String> columns = new ArrayList<>(ALWAYS);
@@ -71,9 +71,9 @@ public final class MemberRows {
         }
         List<List<Object>> rows = new ArrayList<>();
         Map<String, String> shown = new HashMap<>();
-        List<Member> order = format == Format.TOPOLOGY ? topology(members, shown) : members;
+        List<Member> order = format == OutputFormat.TOPOLOGY ? topology(members, shown) : members;
         boolean ports = portsMatter(members);
-        int skipped = format == Format.TSV || !format.isForPeople() ? 0 : 1;
+        int skipped = format == OutputFormat.TSV || !format.isForPeople() ? 0 : 1;
         for (Member member : order) {
             String name = shown.getOrDefault(member.name().value(), member.name().value());
             Map<String, Object> cells = cells(member, name, ports, format.isForPeople());
@@ -134,7 +134,7 @@ public final class MemberRows {
 
     /// Describes the time of a scheduled restart and its version condition.
     private static String planned(String json) {
-        ObjectNode plan = Body.parse(json);
+        ObjectNode plan = JsonBody.parse(json);
         if (plan == null) {
             return "";
         }

@@ -21,23 +21,23 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    private @Nullable Dialogue dialogue;
+    private @Nullable Prompter dialogue;
 
     /// Returns the command's own options for locating the cluster.
-    public abstract StoreOptions place();
+    public abstract DcsOptions place();
 
-    public abstract void run(StoreOptions store) throws StoreOptions.Failure;
+    public abstract void run(DcsOptions store) throws DcsOptions.CommandException;
 
     @Override
     public Integer call() {
         if (spec != null) {
             OperatorLog.to(spec.commandLine().getErr());
         }
-        StoreOptions store = inheritedOptions();
+        DcsOptions store = inheritedOptions();
         try {
             run(store);
             return CommandLine.ExitCode.OK;
-        } catch (StoreOptions.Failure failure) {
+        } catch (DcsOptions.CommandException failure) {
             if (spec != null) {
                 spec.commandLine()
                         .getErr()
@@ -50,8 +50,8 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /// An option that precedes the command's name applies unless the command has its own.
-    private StoreOptions inheritedOptions() {
-        StoreOptions options = place();
+    private DcsOptions inheritedOptions() {
+        DcsOptions options = place();
         for (CommandSpec outer = spec == null ? null : spec.parent();
                 outer != null;
                 outer = outer.parent()) {
@@ -72,14 +72,14 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     /// Returns the prompter for standard input. There is only one, because the input that it has
     /// buffered belongs to the next prompt.
-    public Dialogue dialogue() {
+    public Prompter dialogue() {
         if (dialogue == null) {
             PrintWriter out =
                     spec == null
                             ? new PrintWriter(System.out, false, StandardCharsets.UTF_8)
                             : spec.commandLine().getOut();
             dialogue =
-                    new Dialogue(
+                    new Prompter(
                             out,
                             new BufferedReader(
                                     new InputStreamReader(System.in, StandardCharsets.UTF_8)));
@@ -90,13 +90,13 @@ public abstract class OperatorCommand implements Callable<Integer> {
     /// Reads a file, or standard input if the name is `-`.
     ///
     /// @param kind the expected kind of file, for the error message.
-    public static String text(String name, String kind) throws StoreOptions.Failure {
+    public static String text(String name, String kind) throws DcsOptions.CommandException {
         try {
             return name.equals(STANDARD_INPUT)
                     ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
                     : TextFile.read(Path.of(name));
         } catch (IOException unreadable) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     name + ": found nothing that can be read, expected " + kind);
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class PatroniMember {
 
     /// The text that is shown in place of such a member's decision.
-    public static final String TELLS_NOTHING =
+    public static final String NOT_REPORTED =
             "does not tell what it decides: its agent is a Patroni";
 
     private PatroniMember() {}
@@ -24,7 +24,7 @@ public final class PatroniMember {
         if (member.tags().neverLeads()) {
             return "its tags say that it never leads";
         }
-        if (view.leader() != null && !member.saysThatItStreams()) {
+        if (view.leader() != null && !member.reportsStreaming()) {
             return "it does not stream";
         }
         return view.config() == null

@@ -24,29 +24,32 @@ public enum RoleChoice {
     private static final Comparator<Member> BY_NAME =
             Comparator.comparing(member -> member.name().value());
 
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /// The values for help and completion.
-    public static final class Words implements Iterable<String> {
+    public static final class RoleCandidates implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Stream.of(values()).map(RoleChoice::word).iterator();
+            return Stream.of(values()).map(RoleChoice::label).iterator();
         }
     }
 
-    public static final class Converter implements ITypeConverter<RoleChoice> {
+    public static final class RoleConverter implements ITypeConverter<RoleChoice> {
         @Override
         public RoleChoice convert(String text) {
             String word = text.equals("master") ? "primary" : text.replace('_', '-');
             for (RoleChoice choice : values()) {
-                if (choice.word().equals(word)) {
+                if (choice.label().equals(word)) {
                     return choice;
                 }
             }
             throw new TypeConversionException(
-                    "found '" + text + "', expected one of " + String.join(", ", new Words()));
+                    "found '"
+                            + text
+                            + "', expected one of "
+                            + String.join(", ", new RoleCandidates()));
         }
     }
 
@@ -84,12 +87,13 @@ public enum RoleChoice {
     /// Selects one member by name or by role. If neither is given, it selects the leader.
     public static @Nullable Member pick(
             ClusterView view, @Nullable RoleChoice role, @Nullable String member)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         if (member == null) {
             return (role == null ? LEADER : role).among(view).stream().findFirst().orElse(null);
         }
         if (role != null) {
-            throw new StoreOptions.Failure(1, "--role and --member are mutually exclusive options");
+            throw new DcsOptions.CommandException(
+                    1, "--role and --member are mutually exclusive options");
         }
         return view.member(member);
     }

@@ -10,5 +10,5 @@ import picocli.CommandLine.Mixin;
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true)
 public final class RootCommand {
-    @Mixin public final StoreOptions options = new StoreOptions();
+    @Mixin public final DcsOptions options = new DcsOptions();
 }

@@ -3,7 +3,7 @@ package io.tamada.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.rest.api.ApiJson;
@@ -57,7 +57,8 @@ class ApiClientTest {
                     Files.writeString(
                             directory.resolve("ctl.yml"),
                             "scope: a\netcd3: {host: '127.0.0.1:1'}\n");
-            var loaded = (StoreSettings.Result.Loaded) StoreSettings.read(file, null, Map.of());
+            var loaded =
+                    (DcsSettings.DcsSettingsResult.Loaded) DcsSettings.read(file, null, Map.of());
             Member member =
                     Member.at(
                             new MemberName("a"),

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class LeaderChangeReaderTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:07Z");
-    private static final LeaderTerm.Turn WON =
-            new LeaderTerm.Turn("2026-03-01T12:00:00Z", "E710", "", "");
+    private static final LeaderTerm.Transition WON =
+            new LeaderTerm.Transition("2026-03-01T12:00:00Z", "E710", "", "");
     private static final LeaderTerm A =
             new LeaderTerm(
-                    new MemberName("a"), 3, 1, WON, new LeaderTerm.Turn("", "T1130", "", ""));
+                    new MemberName("a"), 3, 1, WON, new LeaderTerm.Transition("", "T1130", "", ""));
     private static final LeaderTerm B = new LeaderTerm(new MemberName("b"), 8, 2, WON, null);
     private static final LeaderKey KEY_OF_B = new LeaderKey(B.leader(), 8, 8, 1);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;
@@ -87,16 +87,16 @@ class MemberApiTest {
         server.stop(0);
     }
 
-    private MemberApi.Answer ask(String ctl, boolean insecure) throws Exception {
+    private MemberApi.MemberApiResponse query(String ctl, boolean insecure) throws Exception {
         Path file =
                 Files.writeString(
                         directory.resolve("ctl.yml"),
                         "scope: a\netcd3: {host: '127.0.0.1:1'}\n" + ctl);
-        var read = StoreSettings.read(file, null, Map.of());
-        assertThat(read).isInstanceOf(StoreSettings.Result.Loaded.class);
-        StoreSettings settings = ((StoreSettings.Result.Loaded) read).settings();
+        var read = DcsSettings.read(file, null, Map.of());
+        assertThat(read).isInstanceOf(DcsSettings.DcsSettingsResult.Loaded.class);
+        DcsSettings settings = ((DcsSettings.DcsSettingsResult.Loaded) read).settings();
         Member member =
-                Sights.member(
+                ClusterViews.member(
                         "a",
                         MemberRole.PRIMARY,
                         "127.0.0.1:" + server.getAddress().getPort(),
@@ -119,22 +119,24 @@ class MemberApiTest {
     void aCertificateThatNobodyKnowsIsAcceptedOnlyWhenThatIsAskedFor() throws Exception {
         String ctl = "ctl: {" + ownCertificate() + "}\n";
 
-        assertThat(ask(ctl, false).status()).isZero();
-        assertThat(ask(ctl, true)).isEqualTo(new MemberApi.Answer(200, "here"));
-        assertThat(ask("ctl: {insecure: true, " + ownCertificate() + "}\n", false).status())
+        assertThat(query(ctl, false).status()).isZero();
+        assertThat(query(ctl, true)).isEqualTo(new MemberApi.MemberApiResponse(200, "here"));
+        assertThat(query("ctl: {insecure: true, " + ownCertificate() + "}\n", false).status())
                 .isEqualTo(200);
     }
 
     @Test
     void withoutTheClientCertificateNobodyIsLetIn() throws Exception {
-        assertThat(ask("", true).status()).isZero();
+        assertThat(query("", true).status()).isZero();
     }
 
     @Test
     void anAgentsOwnCertificateIsShownWhereThereIsNoOther() throws Exception {
-        assertThat(ask("restapi: {" + ownCertificate() + "}\n", true).status()).isEqualTo(200);
+        assertThat(query("restapi: {" + ownCertificate() + "}\n", true).status()).isEqualTo(200);
         assertThat(
-                        ask("restapi: {certfile: /nowhere/a.crt, keyfile: /nowhere/a.key}\n", true)
+                        query(
+                                        "restapi: {certfile: /nowhere/a.crt, keyfile: /nowhere/a.key}\n",
+                                        true)
                                 .status())
                 .isZero();
     }

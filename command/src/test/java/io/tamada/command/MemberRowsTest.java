@@ -1,7 +1,7 @@
 package io.tamada.command;
 
-import static io.tamada.command.Sights.member;
-import static io.tamada.command.Sights.view;
+import static io.tamada.command.ClusterViews.member;
+import static io.tamada.command.ClusterViews.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberRowsTest {
 
-    private static String rows(Format format, ClusterView view) {
+    private static String rows(OutputFormat format, ClusterView view) {
         return new MemberRows("demo", view).write(format, false);
     }
 
@@ -38,7 +38,7 @@ class MemberRowsTest {
                         at("b", MemberRole.PRIMARY, "10.0.0.2:5432", MemberTags.NONE),
                         at("a", MemberRole.REPLICA, "10.0.0.1:5432", MemberTags.NONE));
 
-        assertThat(rows(Format.PRETTY, view))
+        assertThat(rows(OutputFormat.PRETTY, view))
                 .isEqualTo(
                         """
                         + Cluster: demo (7012345678901234567) ----+----+-------------+-----+------------+-----+
@@ -48,7 +48,7 @@ class MemberRowsTest {
                         | b      | 10.0.0.2 | Leader  | running   |  2 |             |     |            |     |
                         +--------+----------+---------+-----------+----+-------------+-----+------------+-----+
                         """);
-        assertThat(rows(Format.TSV, view))
+        assertThat(rows(OutputFormat.TSV, view))
                 .startsWith(
                         "Cluster\tMember\tHost\tRole\tState\tTL"
                                 + "\tReceive LSN\tReceive Lag\tReplay LSN\tReplay Lag"
@@ -64,11 +64,14 @@ class MemberRowsTest {
         ClusterStatus status =
                 new ClusterStatus(new Lsn(8L * 1024 * 1024), new TreeMap<>(), List.of());
 
-        assertThat(rows(Format.JSON, view(null, status, published(both))))
+        assertThat(rows(OutputFormat.JSON, view(null, status, published(both))))
                 .contains(
                         "\"Receive LSN\": \"0/700000\", \"Receive Lag\": 1,"
                                 + " \"Replay LSN\": \"0/500000\", \"Replay Lag\": 3");
-        assertThat(rows(Format.JSON, view(null, status, published("{\"xlog_location\": 5242880}"))))
+        assertThat(
+                        rows(
+                                OutputFormat.JSON,
+                                view(null, status, published("{\"xlog_location\": 5242880}"))))
                 .contains("\"Receive LSN\": \"unknown\", \"Replay LSN\": \"0/500000\"")
                 .contains("\"Replay Lag\": 3")
                 .doesNotContain("Receive Lag");
@@ -78,7 +81,7 @@ class MemberRowsTest {
     void portsAreShownWhereTwoMembersShareAHostOrOneIsUnusual() {
         assertThat(
                         rows(
-                                Format.JSON,
+                                OutputFormat.JSON,
                                 view(
                                         null,
                                         at("a", MemberRole.REPLICA, "h:5432", MemberTags.NONE),
@@ -86,7 +89,7 @@ class MemberRowsTest {
                 .contains("\"Host\": \"h:5432\"");
         assertThat(
                         rows(
-                                Format.JSON,
+                                OutputFormat.JSON,
                                 view(null, at("a", MemberRole.REPLICA, "h:6000", MemberTags.NONE))))
                 .contains("\"Host\": \"h:6000\"");
     }
@@ -97,10 +100,11 @@ class MemberRowsTest {
                 view(
                         "a",
                         at("a", MemberRole.PRIMARY, "h1:5432", MemberTags.NONE),
-                        at("b", MemberRole.REPLICA, "h2:5432", Sights.from("c")),
+                        at("b", MemberRole.REPLICA, "h2:5432", ClusterViews.from("c")),
                         at("c", MemberRole.REPLICA, "h3:5432", MemberTags.NONE));
 
-        assertThat(rows(Format.TOPOLOGY, view)).containsSubsequence("| a ", "| + c ", "|   + b ");
+        assertThat(rows(OutputFormat.TOPOLOGY, view))
+                .containsSubsequence("| a ", "| + c ", "|   + b ");
     }
 
     @Test
@@ -109,10 +113,10 @@ class MemberRowsTest {
                 view(
                         "a",
                         at("a", MemberRole.PRIMARY, "h1:5432", MemberTags.NONE),
-                        at("b", MemberRole.REPLICA, "h2:5432", Sights.from("c")),
-                        at("c", MemberRole.REPLICA, "h3:5432", Sights.from("b")));
+                        at("b", MemberRole.REPLICA, "h2:5432", ClusterViews.from("c")),
+                        at("c", MemberRole.REPLICA, "h3:5432", ClusterViews.from("b")));
 
-        assertThat(rows(Format.TOPOLOGY, view)).contains("| a ", "+ b ", "+ c ");
+        assertThat(rows(OutputFormat.TOPOLOGY, view)).contains("| a ", "+ b ", "+ c ");
     }
 
     @Test
@@ -125,9 +129,9 @@ class MemberRowsTest {
                         "{\"schedule\":\"2099-01-01T00:00:00+00:00\",\"postgres_version\":\"15.9\"}",
                         MemberTags.NONE);
 
-        assertThat(rows(Format.JSON, view(null, planned)))
+        assertThat(rows(OutputFormat.JSON, view(null, planned)))
                 .contains("\"Scheduled restart\": \"2099-01-01T00:00:00+00:00 if version < 15.9\"");
-        assertThat(rows(Format.JSON, view(null, member("a", MemberRole.REPLICA))))
+        assertThat(rows(OutputFormat.JSON, view(null, member("a", MemberRole.REPLICA))))
                 .doesNotContain("Scheduled");
     }
 
@@ -145,13 +149,13 @@ class MemberRowsTest {
                                           "shared_preload_libraries": {"old_value": "one,two,three,four,five",
                                                                        "new_value": "one"}}}""")));
 
-        assertThat(rows.write(Format.PRETTY, false))
+        assertThat(rows.write(OutputFormat.PRETTY, false))
                 .contains(
                         "| Pending restart reason ",
                         "| max_connections: 100->101 ",
                         "| shared_preload_libraries: [hidden - too long] ");
-        assertThat(rows.write(Format.YAML, false)).contains("one,two,three,four,five->one");
-        assertThat(rows(Format.PRETTY, view(null, published("{\"state\": \"running\"}"))))
+        assertThat(rows.write(OutputFormat.YAML, false)).contains("one,two,three,four,five->one");
+        assertThat(rows(OutputFormat.PRETTY, view(null, published("{\"state\": \"running\"}"))))
                 .doesNotContain("Pending restart reason");
     }
 
@@ -167,7 +171,7 @@ class MemberRowsTest {
 
         assertThat(
                         rows(
-                                Format.PRETTY,
+                                OutputFormat.PRETTY,
                                 view(
                                         "a",
                                         ClusterConfig.DEFAULTS,
@@ -188,16 +192,16 @@ class MemberRowsTest {
                         "a",
                         new ClusterStatus(Lsn.ZERO, new TreeMap<>(), List.of("a", "e_1")),
                         member("a", MemberRole.PRIMARY));
-        assertThat(rows(Format.PRETTY, view))
+        assertThat(rows(OutputFormat.PRETTY, view))
                 .endsWith("+\n Gone: e_1, the leader keeps its slot\n");
-        assertThat(rows(Format.JSON, view)).doesNotContain("e_1");
+        assertThat(rows(OutputFormat.JSON, view)).doesNotContain("e_1");
     }
 
     @Test
     void allColumnsAreThereWhenTheyAreAskedFor() {
         String header =
                 new MemberRows("demo", view(null, member("a", MemberRole.REPLICA)))
-                        .write(Format.TSV, true)
+                        .write(OutputFormat.TSV, true)
                         .lines()
                         .findFirst()
                         .orElse("");

@@ -1,7 +1,7 @@
 package io.tamada.command;
 
-import static io.tamada.command.Sights.member;
-import static io.tamada.command.Sights.view;
+import static io.tamada.command.ClusterViews.member;
+import static io.tamada.command.ClusterViews.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +63,7 @@ class RoleChoiceTest {
 
     @Test
     void oldWordsAreUnderstoodAndOthersAreNot() {
-        var words = new RoleChoice.Converter();
+        var words = new RoleChoice.RoleConverter();
 
         assertThat(words.convert("master")).isEqualTo(RoleChoice.PRIMARY);
         assertThat(words.convert("standby_leader")).isEqualTo(RoleChoice.STANDBY_LEADER);

@@ -60,13 +60,13 @@ class TextTableTest {
                 List.of(List.of("n1", 1, Map.of("nofailover", true)), List.of("n2", "", ""));
         List<String> columns = List.of("Member", "TL", "Tags");
 
-        assertThat(Format.JSON.write("", columns, Set.of(), rows, false))
+        assertThat(OutputFormat.JSON.write("", columns, Set.of(), rows, false))
                 .isEqualTo(
                         "[{\"Member\": \"n1\", \"TL\": 1, \"Tags\": {\"nofailover\": true}},"
                                 + " {\"Member\": \"n2\"}]\n");
-        assertThat(Format.YAML.write("", columns, Set.of(), rows, false))
+        assertThat(OutputFormat.YAML.write("", columns, Set.of(), rows, false))
                 .isEqualTo("- Member: n1\n  TL: 1\n  Tags:\n    nofailover: true\n- Member: n2\n");
-        assertThat(Format.TSV.write("", columns, Set.of(), rows, false))
+        assertThat(OutputFormat.TSV.write("", columns, Set.of(), rows, false))
                 .isEqualTo("Member\tTL\tTags\nn1\t1\t{nofailover: true}\nn2\t\t\n");
     }
 

@@ -64,20 +64,20 @@ final class Addresses {
     }
 
     /// Reads `postgresql.listen`, which consists of one or more hosts and an optional port.
-    static PostgresqlSettings.Listen listen(
+    static PostgresqlSettings.ListenAddresses listen(
             Section section, SettingDefinition<?> setting, int defaultPort) {
         String expected =
                 "host:port, or host1,host2:port with one port, at the end (127.0.0.1,10.0.0.5:5432)";
         YamlValue value = section.value(setting);
         if (value == null) {
             section.missing(setting, expected);
-            return new PostgresqlSettings.Listen(List.of(), 0);
+            return new PostgresqlSettings.ListenAddresses(List.of(), 0);
         }
-        PostgresqlSettings.Listen listen =
+        PostgresqlSettings.ListenAddresses listen =
                 value instanceof YamlValue.Scalar s ? listen(s.text(), defaultPort) : null;
         if (listen == null) {
             section.wrong(setting.name(), value, expected);
-            return new PostgresqlSettings.Listen(List.of(), 0);
+            return new PostgresqlSettings.ListenAddresses(List.of(), 0);
         }
         return listen;
     }
@@ -105,7 +105,8 @@ final class Addresses {
         }
     }
 
-    private static PostgresqlSettings.@Nullable Listen listen(String text, int defaultPort) {
+    private static PostgresqlSettings.@Nullable ListenAddresses listen(
+            String text, int defaultPort) {
         String[] parts = text.strip().split(",", -1);
         int last = parts.length - 1;
         if (last > 0) {
@@ -123,7 +124,7 @@ final class Addresses {
             hosts.add(host.host());
             port = host.port();
         }
-        return new PostgresqlSettings.Listen(hosts, port);
+        return new PostgresqlSettings.ListenAddresses(hosts, port);
     }
 
     private static String form(int defaultPort) {

@@ -13,7 +13,7 @@ public record CtlSettings(
         @Nullable String keyfile,
         @Nullable Secret keyfilePassword) {
 
-    /// The other settings of the section are used only by commands; see [StoreSettings].
+    /// The other settings of the section are used only by commands; see [DcsSettings].
     static CtlSettings read(Section section) {
         CtlSettings settings =
                 new CtlSettings(

@@ -55,7 +55,7 @@ final class DynamicCheck {
         Warnings wrong =
                 new Warnings() {
                     @Override
-                    public void warn(String sentence) {
+                    public void warn(String message) {
                         // This concerns the name of a parameter, which ParameterCheck reports.
                     }
 

@@ -9,15 +9,15 @@ import java.util.List;
 /// commands and the options of pg_basebackup. As in Patroni, the file takes precedence.
 ///
 /// @param basebackup options in the form for the command line.
-/// @param doubts a message for each setting of the whole configuration that is ignored.
-public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<String> doubts) {
+/// @param warnings a message for each setting of the whole configuration that is ignored.
+public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<String> warnings) {
 
     public static final DynamicPostgresql NOTHING =
             new DynamicPostgresql(Scripts.NONE, List.of(), List.of());
 
     public DynamicPostgresql {
         basebackup = List.copyOf(basebackup);
-        doubts = List.copyOf(doubts);
+        warnings = List.copyOf(warnings);
     }
 
     /// @param json the dynamic configuration; if it is not an object, it contains no settings.
@@ -32,8 +32,8 @@ public record DynamicPostgresql(Scripts scripts, List<String> basebackup, List<S
                 Section.root(problems, whole, ClusterSettings.schema()).section("postgresql");
         Scripts scripts = ScriptsReader.read(section);
         List<String> basebackup = PostgresqlReader.baseBackup(section);
-        List<String> doubts = new ArrayList<>(problems.errors());
-        doubts.addAll(UnknownKeys.in(json));
-        return new DynamicPostgresql(scripts, basebackup, doubts);
+        List<String> warnings = new ArrayList<>(problems.errors());
+        warnings.addAll(UnknownKeys.in(json));
+        return new DynamicPostgresql(scripts, basebackup, warnings);
     }
 }

@@ -17,27 +17,28 @@ import org.jspecify.annotations.Nullable;
 @RecordBuilder
 public record Etcd3Settings(
         List<HostPort> hosts,
-        Protocol protocol,
+        UrlScheme protocol,
         @Nullable String username,
         @Nullable Secret password,
         @Nullable String cacert,
         @Nullable String cert,
         @Nullable String key,
-        Search search,
+        SearchSettings search,
         boolean byOlderName)
         implements Etcd3SettingsBuilder.With {
 
     /// @param domain the setting `srv`, a domain whose SRV records list etcd's endpoints.
     /// @param suffix the setting `srv_suffix`.
     /// @param members whether etcd is queried for its other members; false behind a proxy.
-    public record Search(@Nullable String domain, @Nullable String suffix, boolean members) {
+    public record SearchSettings(
+            @Nullable String domain, @Nullable String suffix, boolean members) {
 
         /// Disables discovery, so that only the configured endpoints are used.
-        public static final Search NONE = new Search(null, null, false);
+        public static final SearchSettings NONE = new SearchSettings(null, null, false);
     }
 
     /// The protocol for connections to the endpoints.
-    public enum Protocol {
+    public enum UrlScheme {
         HTTP,
         HTTPS
     }

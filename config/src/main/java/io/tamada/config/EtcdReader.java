@@ -30,7 +30,7 @@ final class EtcdReader {
         }
         Url url = url(section);
         List<HostPort> hosts = url == null ? hosts(section) : List.of(url.address());
-        Etcd3Settings.Search search = search(section);
+        Etcd3Settings.SearchSettings search = search(section);
         if (hosts.isEmpty() && search.domain() == null) {
             reportMissing(root, section, given);
         }
@@ -39,7 +39,7 @@ final class EtcdReader {
                         hosts,
                         url == null
                                 ? section.get(EtcdSchema.PROTOCOL)
-                                : Etcd3Settings.Protocol.valueOf(
+                                : Etcd3Settings.UrlScheme.valueOf(
                                         url.scheme().toUpperCase(Locale.ROOT)),
                         url == null || url.username() == null
                                 ? section.find(EtcdSchema.USERNAME)
@@ -63,7 +63,7 @@ final class EtcdReader {
     }
 
     /// Behind proxies, the members of etcd are not discovered, because they may be unreachable.
-    private static Etcd3Settings.Search search(Section section) {
+    private static Etcd3Settings.SearchSettings search(Section section) {
         boolean behindProxies =
                 section.get(EtcdSchema.USE_PROXIES) || section.has(EtcdSchema.PROXY);
         String domain = null;
@@ -75,7 +75,7 @@ final class EtcdReader {
             }
         }
         String suffix = section.find(EtcdSchema.SRV_SUFFIX);
-        return new Etcd3Settings.Search(
+        return new Etcd3Settings.SearchSettings(
                 domain, suffix == null || suffix.isBlank() ? null : suffix, !behindProxies);
     }
 

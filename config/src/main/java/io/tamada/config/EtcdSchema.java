@@ -99,9 +99,9 @@ final class EtcdSchema {
                     .variable("PATRONI_ETCD3_SRV_SUFFIX")
                     .describedAs("Specifies a suffix of the service name in the SRV query.");
 
-    static final SettingDefinition<Etcd3Settings.Protocol> PROTOCOL =
-            CATALOG.declare("etcd3.protocol", SettingType.choice(Etcd3Settings.Protocol.class))
-                    .withDefault(Etcd3Settings.Protocol.HTTP)
+    static final SettingDefinition<Etcd3Settings.UrlScheme> PROTOCOL =
+            CATALOG.declare("etcd3.protocol", SettingType.choice(Etcd3Settings.UrlScheme.class))
+                    .withDefault(Etcd3Settings.UrlScheme.HTTP)
                     .needsRestart()
                     .variable("PATRONI_ETCD3_PROTOCOL")
                     .describedAs("Specifies whether connections to etcd use TLS.");

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class LogReader {
 
     private static final Pattern PLACE = Pattern.compile("%\\((\\w+)\\)");
-    private static final int HIGHEST_MODE = 0777;
+    private static final int MAX_MODE = 0777;
 
     private LogReader() {}
 
     static LogSettings read(Section section) {
         String directory = section.find(LogSchema.DIR);
-        Format format = format(section);
+        LogFormat format = format(section);
         LogSettings settings =
                 new LogSettings(
                         section.get(LogSchema.TYPE),
@@ -67,7 +67,7 @@ final class LogReader {
         if (value instanceof YamlValue.Scalar scalar) {
             mode =
                     switch (scalar.value()) {
-                        case Long number when number >= 0 && number <= HIGHEST_MODE ->
+                        case Long number when number >= 0 && number <= MAX_MODE ->
                                 number.intValue();
                         case String text when text.matches("0?[0-7]{3}") ->
                                 Integer.parseInt(text, 8);
@@ -81,26 +81,26 @@ final class LogReader {
         return mode;
     }
 
-    private record Format(String pattern, List<LogSettings.Field> fields) {}
+    private record LogFormat(String pattern, List<LogSettings.Field> fields) {}
 
     /// Reads a text with placeholders or, for JSON, a list whose items are names or `name: key`.
-    private static Format format(Section section) {
+    private static LogFormat format(Section section) {
         YamlValue value = section.value(LogSchema.FORMAT);
         return switch (value) {
             case null ->
-                    new Format(
+                    new LogFormat(
                             LogSchema.FORMAT.requireDefault(), LogSettings.DEFAULTS.jsonFields());
             case YamlValue.Scalar scalar -> {
                 if (scalar.text().indexOf("%(") < 0) {
                     section.wrong(LogSchema.FORMAT.name(), scalar, "places such as %(message)s");
                 }
-                yield new Format(scalar.text(), places(scalar.text()));
+                yield new LogFormat(scalar.text(), places(scalar.text()));
             }
             case YamlValue.Listing list ->
-                    new Format(LogSchema.FORMAT.requireDefault(), fields(section, list));
+                    new LogFormat(LogSchema.FORMAT.requireDefault(), fields(section, list));
             case YamlValue.Mapping mapping -> {
                 section.wrong(LogSchema.FORMAT.name(), mapping, "text, or a list of fields");
-                yield new Format(LogSchema.FORMAT.requireDefault(), List.of());
+                yield new LogFormat(LogSchema.FORMAT.requireDefault(), List.of());
             }
         };
     }

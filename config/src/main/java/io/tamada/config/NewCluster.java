@@ -7,22 +7,22 @@ import java.util.Map;
 /// The initial settings of a cluster that `tamada setup`, `tamada node` or the demo creates.
 ///
 /// @param ttl the lease duration in seconds. A failed leader is replaced when its lease expires.
-public record NewCluster(int ttl, Synchronous synchronous, boolean pooling) {
+public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
 
     /// The shortest ttl that tolerates a slow disk and an etcd election. See docs/benchmarks.md for
     /// the measurement.
-    public static final int USUAL_TTL = 5;
+    public static final int DEFAULT_TTL = 5;
 
     /// The ttl for nodes on different continents.
     public static final int FAR_APART_TTL = 20;
 
-    public static final int SHORTEST_TTL = 3;
-    public static final int LONGEST_TTL = 3600;
+    public static final int MIN_TTL = 3;
+    public static final int MAX_TTL = 3600;
 
     private static final int AMPLE_RETRY_TIMEOUT = 5;
 
     /// The synchronous replication mode, which determines the standbys that commits wait for.
-    public enum Synchronous {
+    public enum SyncPreset {
         OFF,
         ON,
         STRICT,

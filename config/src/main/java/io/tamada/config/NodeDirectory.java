@@ -1,6 +1,6 @@
 package io.tamada.config;
 
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 
 /// The directory in which a node with managed etcd stores its own state. It is next to the data
@@ -8,7 +8,7 @@ import java.nio.file.Path;
 public record NodeDirectory(Path path) {
 
     public static NodeDirectory of(Path dataDirectory) {
-        return new NodeDirectory(PostgresSettings.beside(dataDirectory).resolve("node"));
+        return new NodeDirectory(InstanceSettings.stateDirectoryOf(dataDirectory).resolve("node"));
     }
 
     /// An empty file that allows this node to bootstrap the cluster. The node removes it
@@ -23,7 +23,7 @@ public record NodeDirectory(Path path) {
     }
 
     /// The CA certificate of the cluster.
-    public Path authority() {
+    public Path caCertificate() {
         return tls().resolve("authority.pem");
     }
 

@@ -1,6 +1,6 @@
 package io.tamada.config;
 
-import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.platform.settings.SettingCatalog;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
@@ -129,15 +129,15 @@ public final class NodeSchema {
                 .describedAs("Specifies the password that commands send to the REST API.");
     }
 
-    static final SettingDefinition<Mode> WATCHDOG_MODE =
+    static final SettingDefinition<FencingMode> WATCHDOG_MODE =
             CATALOG.declare(
                             "watchdog.mode",
-                            SettingType.choice(Mode.class)
-                                    .or("auto", Mode.AUTOMATIC)
-                                    .or("require", Mode.REQUIRED)
-                                    .or("disable", Mode.OFF)
-                                    .or("disabled", Mode.OFF))
-                    .withDefault(Mode.AUTOMATIC)
+                            SettingType.choice(FencingMode.class)
+                                    .or("auto", FencingMode.AUTOMATIC)
+                                    .or("require", FencingMode.REQUIRED)
+                                    .or("disable", FencingMode.OFF)
+                                    .or("disabled", FencingMode.OFF))
+                    .withDefault(FencingMode.AUTOMATIC)
                     .needsRestart()
                     .describedAs(
                             """

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// definitions in [ClusterSettings].
 final class PostgresqlReader {
 
-    private static final int USUAL_PORT = 5432;
+    private static final int DEFAULT_PORT = 5432;
 
     /// Options of pg_basebackup that the agent sets itself, or that would give a backup that is
     /// not a data directory.
@@ -38,15 +38,15 @@ final class PostgresqlReader {
                     "slot");
 
     /// With server-side compression, pg_basebackup still writes plain files.
-    private static final String COMPRESSED_ON_ITS_WAY = "compress=server-";
+    private static final String COMPRESSED_IN_TRANSIT = "compress=server-";
 
     private static final String POSTGRES = "postgres";
 
     private PostgresqlReader() {}
 
     static PostgresqlSettings read(Section section) {
-        PostgresqlSettings.Listen listen =
-                Addresses.listen(section, PostgresqlSchema.LISTEN, USUAL_PORT);
+        PostgresqlSettings.ListenAddresses listen =
+                Addresses.listen(section, PostgresqlSchema.LISTEN, DEFAULT_PORT);
         HostPort connect =
                 Addresses.optional(section, PostgresqlSchema.CONNECT_ADDRESS, listen.port());
         Path data =
@@ -65,8 +65,8 @@ final class PostgresqlReader {
                         connect == null ? local(listen) : connect,
                         Addresses.optional(section, PostgresqlSchema.PROXY_ADDRESS, listen.port()),
                         data,
-                        programsDirectory(section),
-                        programs(section.section("bin_name")),
+                        binDirectory(section),
+                        binaryNames(section.section("bin_name")),
                         config == null ? data : config,
                         section.get(PostgresqlSchema.DATABASE),
                         role(authentication, PostgresqlSchema.SUPERUSER),
@@ -97,11 +97,11 @@ final class PostgresqlReader {
                 ClusterSettings.BASEBACKUP.name(),
                 option ->
                         RESERVED_FOR_BASE_BACKUP.contains(ToolOptions.nameOf(option))
-                                && !option.startsWith(COMPRESSED_ON_ITS_WAY));
+                                && !option.startsWith(COMPRESSED_IN_TRANSIT));
     }
 
     /// Returns the default for `connect_address`. As in Patroni, it is the first listen address.
-    private static HostPort local(PostgresqlSettings.Listen listen) {
+    private static HostPort local(PostgresqlSettings.ListenAddresses listen) {
         String first = listen.hosts().isEmpty() ? "" : listen.hosts().getFirst();
         boolean everywhere = first.matches("\\*|0\\.0\\.0\\.0|::|");
         return new HostPort(everywhere ? "localhost" : first, listen.port());
@@ -109,7 +109,7 @@ final class PostgresqlReader {
 
     /// A missing executable is only a warning, because the file may be validated on another
     /// machine. The agent refuses to start in that case.
-    private static @Nullable Path programsDirectory(Section section) {
+    private static @Nullable Path binDirectory(Section section) {
         Path directory = path(section, PostgresqlSchema.BIN_DIR);
         if (directory != null && !Files.isExecutable(directory.resolve("postgres"))) {
             section.warn(
@@ -127,7 +127,7 @@ final class PostgresqlReader {
         return text == null || text.isBlank() ? null : Path.of(text);
     }
 
-    private static Map<String, String> programs(Section section) {
+    private static Map<String, String> binaryNames(Section section) {
         Map<String, String> names = new TreeMap<>();
         for (SettingDefinition<String> setting : PostgresqlSchema.BIN_NAMES) {
             String program = setting.name();
@@ -148,29 +148,30 @@ final class PostgresqlReader {
         return names;
     }
 
-    private static PostgresqlSettings.Login replication(Section authentication) {
+    private static PostgresqlSettings.DatabaseLogin replication(Section authentication) {
         LoginSchema schema = PostgresqlSchema.REPLICATION;
         Section section = authentication.section(schema.role());
         section.required(schema.username(), "the user that standbys replicate as");
         return login(section, schema);
     }
 
-    private static PostgresqlSettings.Login role(Section authentication, LoginSchema schema) {
+    private static PostgresqlSettings.DatabaseLogin role(
+            Section authentication, LoginSchema schema) {
         return login(authentication.section(schema.role()), schema);
     }
 
-    private static PostgresqlSettings.Login login(Section section, LoginSchema schema) {
+    private static PostgresqlSettings.DatabaseLogin login(Section section, LoginSchema schema) {
         SortedMap<String, String> tls = new TreeMap<>();
         for (SettingDefinition<String> parameter : schema.connectionParameters()) {
-            String text = section.word(parameter.name());
+            String text = section.label(parameter.name());
             if (text != null) {
                 tls.put(parameter.name(), text);
             }
         }
         // The mode was taken as it is written. Reading it by its type validates it.
         var _ = section.find(schema.sslMode());
-        PostgresqlSettings.Login login =
-                new PostgresqlSettings.Login(
+        PostgresqlSettings.DatabaseLogin login =
+                new PostgresqlSettings.DatabaseLogin(
                         section.find(schema.username()),
                         section.secret(schema.password()),
                         tls,

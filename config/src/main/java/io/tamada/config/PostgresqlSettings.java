@@ -1,7 +1,7 @@
 package io.tamada.config;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.hooks.Scripts;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param scripts the user's commands, except for the bootstrap command.
 @RecordBuilder
 public record PostgresqlSettings(
-        Listen listen,
+        ListenAddresses listen,
         HostPort connectAddress,
         @Nullable HostPort proxyAddress,
         Path dataDirectory,
@@ -39,9 +39,9 @@ public record PostgresqlSettings(
         Map<String, String> binaryNames,
         Path configDirectory,
         String database,
-        Login superuser,
-        Login replication,
-        @Nullable Login rewind,
+        DatabaseLogin superuser,
+        DatabaseLogin replication,
+        @Nullable DatabaseLogin rewind,
         SortedMap<String, String> parameters,
         @Nullable List<String> hba,
         @Nullable List<String> ident,
@@ -57,8 +57,8 @@ public record PostgresqlSettings(
         implements PostgresqlSettingsBuilder.With {
 
     /// The addresses PostgreSQL listens on; the first one is used for local connections.
-    public record Listen(List<String> hosts, int port) {
-        public Listen {
+    public record ListenAddresses(List<String> hosts, int port) {
+        public ListenAddresses {
             hosts = List.copyOf(hosts);
         }
     }
@@ -68,12 +68,12 @@ public record PostgresqlSettings(
     /// @param username null for the default, which for the superuser is the operating system user.
     /// @param tls libpq's connection parameters, such as `sslmode`, by name.
     /// @param sslPassword the password of the client key.
-    public record Login(
+    public record DatabaseLogin(
             @Nullable String username,
             @Nullable Secret password,
             SortedMap<String, String> tls,
             @Nullable Secret sslPassword) {
-        public Login {
+        public DatabaseLogin {
             tls = Collections.unmodifiableSortedMap(new TreeMap<>(tls));
         }
     }
@@ -119,7 +119,7 @@ public record PostgresqlSettings(
     /// precedence, except for `use_slots` and the cluster-wide parameters.
     ///
     /// @param remote the upstream of a standby cluster; null for any other cluster.
-    public PostgresPart over(PostgresPart dynamic, @Nullable RemoteSource remote) {
+    public PostgresSection over(PostgresSection dynamic, @Nullable RemoteSource remote) {
         SortedMap<String, String> merged = new TreeMap<>(dynamic.parameters());
         parameters.forEach(
                 (name, value) -> {

@@ -61,7 +61,7 @@ public final class Problems {
 
     private record Unknown(String section, String key, YamlValue value) {}
 
-    private String sentence(Unknown one) {
+    private String message(Unknown one) {
         return prefix(SettingsSchema.key(one.section(), SafeText.printable(one.key())))
                 + "unknown key, ignored"
                 + known.hint(one.section(), one.key(), one.value());
@@ -69,7 +69,7 @@ public final class Problems {
 
     /// Returns the messages about unknown keys, without their places.
     List<String> unknown() {
-        return unknown.stream().map(this::sentence).toList();
+        return unknown.stream().map(this::message).toList();
     }
 
     /// Whether an error names this key, or one below or above it.
@@ -93,7 +93,7 @@ public final class Problems {
 
     List<String> warnings() {
         List<Line> all = new ArrayList<>(warnings);
-        unknown.forEach(one -> all.add(new Line(one.value().origin(), sentence(one))));
+        unknown.forEach(one -> all.add(new Line(one.value().origin(), message(one))));
         return texts(all);
     }
 

@@ -26,12 +26,12 @@ final class RestReader {
                         section.get(RestSchema.ALLOWLIST_INCLUDE_MEMBERS),
                         headers(section, RestSchema.HTTP_EXTRA_HEADERS),
                         headers(section, RestSchema.HTTPS_EXTRA_HEADERS));
-        needsAuthorities(section, settings);
+        needsCaFile(section, settings);
         section.warnAboutTheRest();
         return settings;
     }
 
-    private static RestSettings.@Nullable Tls tls(Section section) {
+    private static RestSettings.@Nullable RestTlsFiles tls(Section section) {
         String certfile = section.find(RestSchema.CERTFILE);
         String keyfile = section.find(RestSchema.KEYFILE);
         Secret password = section.secret(RestSchema.KEYFILE_PASSWORD);
@@ -42,7 +42,7 @@ final class RestReader {
             section.warn(RestSchema.KEYFILE, "has no effect without restapi.certfile");
             return null;
         }
-        return new RestSettings.Tls(certfile, keyfile, password, cafile, ciphers);
+        return new RestSettings.RestTlsFiles(certfile, keyfile, password, cafile, ciphers);
     }
 
     private static void checkCiphers(Section section, @Nullable String ciphers) {
@@ -62,7 +62,7 @@ final class RestReader {
         }
     }
 
-    private static RestSettings.@Nullable Credentials credentials(Section section) {
+    private static RestSettings.@Nullable RestCredentials credentials(Section section) {
         Secret together = section.secret(RestSchema.AUTH);
         if (!section.has("authentication")) {
             return together == null ? null : oldForm(section, together.reveal());
@@ -74,23 +74,24 @@ final class RestReader {
             inner.missing(RestSchema.PASSWORD, "a password");
         }
         inner.warnAboutTheRest();
-        return new RestSettings.Credentials(username, password == null ? new Secret("") : password);
+        return new RestSettings.RestCredentials(
+                username, password == null ? new Secret("") : password);
     }
 
     /// Parses the older form `user:password`.
-    private static RestSettings.@Nullable Credentials oldForm(Section section, String text) {
+    private static RestSettings.@Nullable RestCredentials oldForm(Section section, String text) {
         int colon = text.indexOf(':');
         if (colon <= 0) {
             section.missing(
                     "authentication", "a section with username and password; auth has none");
             return null;
         }
-        return new RestSettings.Credentials(
+        return new RestSettings.RestCredentials(
                 text.substring(0, colon), new Secret(text.substring(colon + 1)));
     }
 
     /// Without CA certificates, no client certificate could be verified and no client be accepted.
-    private static void needsAuthorities(Section section, RestSettings settings) {
+    private static void needsCaFile(Section section, RestSettings settings) {
         YamlValue verify = section.value(RestSchema.VERIFY_CLIENT);
         if (verify == null || settings.verifyClient() == RestSettings.VerifyClient.NONE) {
             return;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public record RestSettings(
         HostPort listen,
         HostPort connectAddress,
-        @Nullable Tls tls,
-        @Nullable Credentials authentication,
+        @Nullable RestTlsFiles tls,
+        @Nullable RestCredentials authentication,
         VerifyClient verifyClient,
         List<String> allowlist,
         boolean allowlistIncludesMembers,
@@ -38,7 +38,7 @@ public record RestSettings(
     }
 
     /// The TLS settings. The files are in PEM format.
-    public record Tls(
+    public record RestTlsFiles(
             String certfile,
             @Nullable String keyfile,
             @Nullable Secret keyfilePassword,
@@ -46,7 +46,7 @@ public record RestSettings(
             @Nullable String ciphers) {}
 
     /// A user and a password for basic authentication.
-    public record Credentials(String username, Secret password) {}
+    public record RestCredentials(String username, Secret password) {}
 
     RestSettings reloadedInto(RestSettings running) {
         return with().listen(running.listen)

@@ -1,6 +1,6 @@
 package io.tamada.config;
 
-import io.tamada.core.cluster.TruthValue;
+import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
@@ -155,7 +155,7 @@ final class Section {
         return switch (type) {
             case SettingType.BooleanType() -> checked(name, value, asFlag(value), "true or false");
             case SettingType.TextType() -> asText(name, value, "text");
-            case SettingType.NameType() -> word(name);
+            case SettingType.NameType() -> label(name);
             case SettingType.TextListType() -> asTexts(name, value);
             case SettingType.IntegerType integer ->
                     checked(
@@ -197,7 +197,7 @@ final class Section {
 
     /// Reads a name, a path or a user name. White space at its ends is an error and is not removed,
     /// because a different name is a different cluster, and a different path is different data.
-    @Nullable String word(String name) {
+    @Nullable String label(String name) {
         YamlValue value = value(name);
         String text = value == null ? null : asText(name, value, "text");
         if (text == null || value == null) {
@@ -233,7 +233,7 @@ final class Section {
             missing(name, expected);
             return "";
         }
-        return text == null ? "" : Objects.requireNonNullElse(word(name), "");
+        return text == null ? "" : Objects.requireNonNullElse(label(name), "");
     }
 
     /// Reads a secret, which is one line. A trailing line break comes from a YAML block or from a
@@ -330,13 +330,13 @@ final class Section {
         return switch (scalar.value()) {
             case Long number -> number;
             // Programs that have only floating-point numbers write 30.0 and 1.048576e+06.
-            case Double number -> whole(number.toString());
-            case String text -> whole(text.strip());
+            case Double number -> wholeNumber(number.toString());
+            case String text -> wholeNumber(text.strip());
             case null, default -> null;
         };
     }
 
-    private static @Nullable Long whole(String text) {
+    private static @Nullable Long wholeNumber(String text) {
         if (!text.matches("[-+]?\\d{1,18}(\\.\\d{1,18})?([eE][-+]?\\d{1,2})?")) {
             return null;
         }
@@ -350,7 +350,7 @@ final class Section {
     /// Reads a Boolean value, also in the spellings that Patroni accepts in quotes, such as `"on"`.
     private static @Nullable Boolean asFlag(YamlValue value) {
         return value instanceof YamlValue.Scalar scalar
-                ? scalar.value() instanceof Boolean truth ? truth : TruthValue.of(scalar.text())
+                ? scalar.value() instanceof Boolean truth ? truth : BooleanSetting.of(scalar.text())
                 : null;
     }
 

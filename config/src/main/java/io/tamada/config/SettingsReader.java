@@ -42,7 +42,7 @@ public final class SettingsReader {
     private SettingsResult result(YamlValue.@Nullable Mapping tree) {
         AgentSettings settings = null;
         if (tree != null) {
-            YamlValue.Mapping given = OlderForms.moved(tree);
+            YamlValue.Mapping given = LegacyKeys.moved(tree);
             settings =
                     settings(
                             Section.root(
@@ -151,6 +151,6 @@ public final class SettingsReader {
                 NodeReader.read(section, nodesEtcd),
                 nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
                 Webhook.read(section.section("webhooks")),
-                PoolerSettings.read(section.section("pooler")));
+                NodePoolerSettings.read(section.section("pooler")));
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.config;
 
-import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.platform.settings.SettingCatalog;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
@@ -12,9 +12,9 @@ final class TamadaSchema {
 
     static final SettingCatalog CATALOG = new SettingCatalog(SettingScope.NODE);
 
-    static final SettingDefinition<Mode> GUARD =
-            CATALOG.declare("tamada.guard", SettingType.choice(Mode.class))
-                    .withDefault(Mode.AUTOMATIC)
+    static final SettingDefinition<FencingMode> GUARD =
+            CATALOG.declare("tamada.guard", SettingType.choice(FencingMode.class))
+                    .withDefault(FencingMode.AUTOMATIC)
                     .needsRestart()
                     .variable("TAMADA_GUARD")
                     .describedAs(
@@ -75,9 +75,11 @@ final class TamadaSchema {
                             sent.
                             """);
 
-    static final SettingDefinition<Webhook.Format> WEBHOOK_FORMAT =
-            CATALOG.declare("tamada.webhooks.*.format", SettingType.choice(Webhook.Format.class))
-                    .withDefault(Webhook.Format.CLOUDEVENTS)
+    static final SettingDefinition<Webhook.WebhookFormat> WEBHOOK_FORMAT =
+            CATALOG.declare(
+                            "tamada.webhooks.*.format",
+                            SettingType.choice(Webhook.WebhookFormat.class))
+                    .withDefault(Webhook.WebhookFormat.CLOUDEVENTS)
                     .variable("TAMADA_WEBHOOK_FORMAT")
                     .describedAs("Specifies the format of the request body.");
 
@@ -106,7 +108,7 @@ final class TamadaSchema {
 
     static final SettingDefinition<Integer> POOLER_PORT =
             CATALOG.declare("tamada.pooler.port", SettingType.integer(1, 65_534))
-                    .withDefault(PoolerSettings.USUAL_PORT)
+                    .withDefault(NodePoolerSettings.DEFAULT_PORT)
                     .needsRestart()
                     .describedAs(
                             """

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// @param node null if the section `tamada.node` is absent.
 /// @param joins whether this node joins a cluster that another node bootstraps.
 public record TamadaSettings(
-        FencingStatus.Mode guard,
+        FencingStatus.FencingMode guard,
         @Nullable Node node,
         boolean joins,
         List<Webhook> webhooks,
-        PoolerSettings pooler) {
+        NodePoolerSettings pooler) {
 
     TamadaSettings withWebhooks(List<Webhook> others) {
         return new TamadaSettings(guard, node, joins, others, pooler);

@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
 /// @param key the Base64 key for Standard Webhooks signatures; null if requests are not signed.
 /// @param kinds the kinds of events that are sent; empty for all.
 public record Webhook(
-        String name, Secret url, Format format, @Nullable Secret key, List<String> kinds) {
+        String name, Secret url, WebhookFormat format, @Nullable Secret key, List<String> kinds) {
 
-    public enum Format {
+    public enum WebhookFormat {
         CLOUDEVENTS,
         SLACK
     }
 
-    private static final int SHORTEST_KEY_BYTES = 24;
+    private static final int MIN_KEY_BYTES = 24;
 
     static List<Webhook> read(Section all) {
         List<Webhook> hooks = new ArrayList<>();
         for (String name : all.names()) {
             Section one = all.section(name);
-            List<String> known = Stream.of(EventKind.values()).map(EventKind::word).toList();
+            List<String> known = Stream.of(EventKind.values()).map(EventKind::label).toList();
             List<String> kinds = one.texts(TamadaSchema.WEBHOOK_KINDS);
             if (!known.containsAll(kinds)) {
                 one.wrongBelow(TamadaSchema.WEBHOOK_KINDS.name(), "some of " + known);
             }
-            Format format = one.get(TamadaSchema.WEBHOOK_FORMAT);
+            WebhookFormat format = one.get(TamadaSchema.WEBHOOK_FORMAT);
             hooks.add(new Webhook(name, url(one), format, key(one), kinds));
             one.warnAboutTheRest();
         }
@@ -76,7 +76,7 @@ public record Webhook(
         }
         String key = secret.reveal().replaceFirst("^whsec_", "");
         try {
-            if (Base64.getDecoder().decode(key).length >= SHORTEST_KEY_BYTES) {
+            if (Base64.getDecoder().decode(key).length >= MIN_KEY_BYTES) {
                 return new Secret(key);
             }
         } catch (IllegalArgumentException noBase64) {

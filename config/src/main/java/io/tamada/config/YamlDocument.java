@@ -12,24 +12,24 @@ public final class YamlDocument {
     private YamlDocument() {}
 
     /// The parsed value or the errors.
-    public sealed interface Result {
+    public sealed interface YamlResult {
 
         /// @param value a map with text keys, a list, text, a number, a boolean, or null.
-        record Read(@Nullable Object value) implements Result {}
+        record Read(@Nullable Object value) implements YamlResult {}
 
-        record Refused(List<String> errors) implements Result {}
+        record Refused(List<String> errors) implements YamlResult {}
     }
 
     /// @param source the name of the text in error messages.
-    public static Result parse(String text, String source) {
+    public static YamlResult parse(String text, String source) {
         if (text.isBlank()) {
-            return new Result.Read(null);
+            return new YamlResult.Read(null);
         }
         Problems problems = new Problems();
         YamlValue value = new YamlReader(problems).value(text, source, null);
         return value == null || problems.hasErrors()
-                ? new Result.Refused(problems.errors())
-                : new Result.Read(plain(value));
+                ? new YamlResult.Refused(problems.errors())
+                : new YamlResult.Read(plain(value));
     }
 
     /// Returns the settings from the environment variables as a tree.

@@ -158,12 +158,12 @@ final class YamlReader {
             YamlValue value = tree.read(root.get(), top, "", 0);
             return tree.hasForeignTags ? null : value;
         } catch (YamlEngineException e) {
-            YamlMistake mistake = YamlMistake.of(text, e);
+            YamlSyntaxError error = YamlSyntaxError.of(text, e);
             problems.error(
-                    at != null ? at : new Origin(source, mistake.line()),
+                    at != null ? at : new Origin(source, error.line()),
                     "",
-                    mistake.found(),
-                    mistake.expected());
+                    error.found(),
+                    error.expected());
         }
         return null;
     }
@@ -224,8 +224,8 @@ final class YamlReader {
         private void foreignTag(Node node, Origin origin, String path) {
             hasForeignTags = true;
             if (node instanceof ScalarNode scalar && scalar.getValue().isEmpty()) {
-                YamlMistake mistake = YamlMistake.needsQuotes(origin.line(), '!');
-                problems.error(origin, path, mistake.found(), mistake.expected());
+                YamlSyntaxError error = YamlSyntaxError.needsQuotes(origin.line(), '!');
+                problems.error(origin, path, error.found(), error.expected());
             } else {
                 problems.error(
                         origin,

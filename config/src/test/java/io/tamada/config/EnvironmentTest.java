@@ -2,7 +2,7 @@ package io.tamada.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.log.LogSettings;
@@ -46,7 +46,7 @@ class EnvironmentTest {
                         SettingsText.loaded(SettingsText.LEAST, Map.of("TAMADA_GUARD", "off"))
                                 .tamada()
                                 .guard())
-                .isEqualTo(Mode.OFF);
+                .isEqualTo(FencingMode.OFF);
     }
 
     @Test

@@ -16,7 +16,7 @@ class EtcdReaderTest {
     @Test
     void aUrlNamesProtocolEndpointAndUser() {
         Etcd3Settings etcd = etcd("  url: https://root:hush@etcd.example.org:2479\n");
-        assertThat(etcd.protocol()).isEqualTo(Etcd3Settings.Protocol.HTTPS);
+        assertThat(etcd.protocol()).isEqualTo(Etcd3Settings.UrlScheme.HTTPS);
         assertThat(etcd.hosts()).containsExactly(new HostPort("etcd.example.org", 2479));
         assertThat(etcd.username()).isEqualTo("root");
         assertThat(etcd.password()).isEqualTo(new Secret("hush"));
@@ -27,7 +27,7 @@ class EtcdReaderTest {
         String hosts = "  hosts: [127.0.0.1:2379, 10.0.0.2:2379]\n  username: u\n  password: p\n";
         Etcd3Settings byUrl = etcd(hosts + "  url: http://[::1]\n");
         assertThat(byUrl.hosts()).containsExactly(new HostPort("::1", 2379));
-        assertThat(byUrl.protocol()).isEqualTo(Etcd3Settings.Protocol.HTTP);
+        assertThat(byUrl.protocol()).isEqualTo(Etcd3Settings.UrlScheme.HTTP);
         assertThat(byUrl.username()).isEqualTo("u");
         assertThat(etcd(hosts + "  url: http://a:1\n  proxy: https://b:2\n").hosts())
                 .containsExactly(new HostPort("b", 2));
@@ -37,7 +37,8 @@ class EtcdReaderTest {
     void aDomainTakesThePlaceOfHosts() {
         Etcd3Settings etcd = etcd("  srv: example.org\n  srv_suffix: blue\n");
         assertThat(etcd.hosts()).isEmpty();
-        assertThat(etcd.search()).isEqualTo(new Etcd3Settings.Search("example.org", "blue", true));
+        assertThat(etcd.search())
+                .isEqualTo(new Etcd3Settings.SearchSettings("example.org", "blue", true));
     }
 
     @Test
@@ -50,13 +51,13 @@ class EtcdReaderTest {
     @Test
     void anotherAddressForACommandCountsBeforeTheUrl() {
         var result =
-                StoreSettings.read(
+                DcsSettings.read(
                         null,
                         "other:2400",
                         java.util.Map.of(
                                 "PATRONI_SCOPE", "a", "PATRONI_ETCD3_URL", "http://first:2379"));
-        assertThat(result).isInstanceOf(StoreSettings.Result.Loaded.class);
-        assertThat(((StoreSettings.Result.Loaded) result).settings().etcd3().hosts())
+        assertThat(result).isInstanceOf(DcsSettings.DcsSettingsResult.Loaded.class);
+        assertThat(((DcsSettings.DcsSettingsResult.Loaded) result).settings().etcd3().hosts())
                 .containsExactly(new HostPort("other", 2400));
     }
 }

@@ -93,7 +93,7 @@ class FeatureSettingsTest {
                 .isEqualTo(Duration.ofSeconds(90));
         assertThat(ClusterConfigCodec.values(ClusterConfig.DEFAULTS).get(INTERVAL))
                 .isEqualTo(Duration.ofHours(1));
-        assertThat(SettingsAsWritten.of(json).mistakes()).isEmpty();
+        assertThat(SettingsAsWritten.of(json).errors()).isEmpty();
         assertThat(UnknownKeys.in(json)).isEmpty();
     }
 
@@ -101,7 +101,7 @@ class FeatureSettingsTest {
     void invalidValuesAndUnknownKeysInTheDynamicConfigurationAreReported() {
         String json = "{\"tamada\":{\"example\":{\"interval\":0,\"intervall\":5}}}";
 
-        assertThat(SettingsAsWritten.of(json).mistakes())
+        assertThat(SettingsAsWritten.of(json).errors())
                 .containsExactly(
                         "tamada.example.interval is 0, expected a number of seconds above zero");
         assertThat(UnknownKeys.in(json))

@@ -48,7 +48,7 @@ class NodeReaderTest {
                 .formatted(name, directory.resolve("data"));
     }
 
-    private static String password(PostgresqlSettings.Login login) {
+    private static String password(PostgresqlSettings.DatabaseLogin login) {
         return Objects.requireNonNull(login.password()).reveal();
     }
 
@@ -83,12 +83,12 @@ class NodeReaderTest {
                 place.etcdSection(), "etcd3: {hosts: ['10.0.0.2:3379'], protocol: https}");
         Etcd3Settings etcd = SettingsText.loaded(yaml("one")).etcd3();
         assertThat(etcd.hosts()).containsExactly(new HostPort("10.0.0.2", 3379));
-        assertThat(etcd.protocol()).isEqualTo(Etcd3Settings.Protocol.HTTPS);
+        assertThat(etcd.protocol()).isEqualTo(Etcd3Settings.UrlScheme.HTTPS);
 
         Path file = Files.writeString(directory.resolve("tamada.yml"), yaml("one"));
-        assertThat(StoreSettings.read(file, null, Map.of()))
+        assertThat(DcsSettings.read(file, null, Map.of()))
                 .isInstanceOfSatisfying(
-                        StoreSettings.Result.Loaded.class,
+                        DcsSettings.DcsSettingsResult.Loaded.class,
                         read -> {
                             assertThat(read.settings().etcd3()).isEqualTo(etcd);
                             assertThat(read.settings().authentication()).isNotNull();

@@ -3,7 +3,7 @@ package io.tamada.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
@@ -62,8 +62,8 @@ class ScriptsReaderTest {
                 .extracting(Scripts.ReplicaMethod::command)
                 .containsExactly("/bin/restore --here", "basebackup");
         assertThat(settings.baseBackupOptions()).containsExactly("--max-rate=9M");
-        assertThat(dynamic.doubts()).singleElement().asString().contains("krbsrvname");
-        assertThat(DynamicPostgresql.of("[]").doubts()).isEmpty();
+        assertThat(dynamic.warnings()).singleElement().asString().contains("krbsrvname");
+        assertThat(DynamicPostgresql.of("[]").warnings()).isEmpty();
     }
 
     @Test
@@ -131,7 +131,7 @@ class ScriptsReaderTest {
                 .extracting(Scripts.ReplicaMethod::command)
                 .containsExactly("/bin/g", "plain", "basebackup");
         assertThat(SettingsText.warnings(yaml)).isEmpty();
-        PostgresPart dynamic = ClusterConfig.DEFAULTS.postgres();
+        PostgresSection dynamic = ClusterConfig.DEFAULTS.postgres();
         PostgresqlSettings postgresql = SettingsText.loaded(yaml).postgresql();
         assertThat(postgresql.over(dynamic, remote).copiesWithoutLeader()).isTrue();
         assertThat(postgresql.over(dynamic, null).copiesWithoutLeader()).isFalse();

@@ -2,8 +2,8 @@ package io.tamada.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.log.LogSettings;
@@ -115,7 +115,7 @@ class SettingsReaderTest {
         assertThat(settings.rest().connectAddress()).isEqualTo(new HostPort("10.1.0.11", 8008));
         assertThat(settings.rest().tls())
                 .isEqualTo(
-                        new RestSettings.Tls(
+                        new RestSettings.RestTlsFiles(
                                 "/etc/ssl/rest.crt",
                                 "/etc/ssl/rest.key",
                                 null,
@@ -131,10 +131,10 @@ class SettingsReaderTest {
                         new HostPort("10.1.0.1", 2379),
                         new HostPort("10.1.0.2", 2379),
                         new HostPort("fd00::3", 2381));
-        assertThat(settings.etcd3().protocol()).isEqualTo(Etcd3Settings.Protocol.HTTPS);
+        assertThat(settings.etcd3().protocol()).isEqualTo(Etcd3Settings.UrlScheme.HTTPS);
         assertThat(settings.etcd3().password()).isEqualTo(new Secret("etcd-secret"));
-        assertThat(settings.watchdog().mode()).isEqualTo(Mode.OFF);
-        assertThat(settings.tamada().guard()).isEqualTo(Mode.REQUIRED);
+        assertThat(settings.watchdog().mode()).isEqualTo(FencingMode.OFF);
+        assertThat(settings.tamada().guard()).isEqualTo(FencingMode.REQUIRED);
         assertThat(settings.tags().all())
                 .containsEntry("zone", "b")
                 .containsEntry("rack", 4L)
@@ -178,7 +178,9 @@ class SettingsReaderTest {
         PostgresqlSettings postgresql = SettingsText.loaded(USUAL).postgresql();
 
         assertThat(postgresql.listen())
-                .isEqualTo(new PostgresqlSettings.Listen(List.of("127.0.0.1", "10.1.0.11"), 5433));
+                .isEqualTo(
+                        new PostgresqlSettings.ListenAddresses(
+                                List.of("127.0.0.1", "10.1.0.11"), 5433));
         assertThat(postgresql.connectAddress()).isEqualTo(new HostPort("10.1.0.11", 5433));
         assertThat(postgresql.configDirectory()).isEqualTo(postgresql.dataDirectory());
         assertThat(postgresql.binaryNames()).containsEntry("pg_rewind", "pg_rewind-custom");
@@ -213,7 +215,7 @@ class SettingsReaderTest {
         assertThat(settings.namespace()).isEqualTo("service");
         assertThat(settings.rest().connectAddress()).isEqualTo(settings.rest().listen());
         assertThat(settings.rest().tls()).isNull();
-        assertThat(settings.etcd3().protocol()).isEqualTo(Etcd3Settings.Protocol.HTTP);
+        assertThat(settings.etcd3().protocol()).isEqualTo(Etcd3Settings.UrlScheme.HTTP);
         assertThat(settings.bootstrap().dynamic()).isEmpty();
         assertThat(settings.postgresql().database()).isEqualTo("postgres");
         assertThat(settings.postgresql().useUnixSocket()).isFalse();
@@ -222,11 +224,11 @@ class SettingsReaderTest {
         assertThat(settings.watchdog())
                 .isEqualTo(
                         new WatchdogSettings(
-                                Mode.AUTOMATIC,
+                                FencingMode.AUTOMATIC,
                                 WatchdogSettings.Driver.DEFAULT,
                                 "/dev/watchdog",
                                 5));
-        assertThat(settings.tamada().guard()).isEqualTo(Mode.AUTOMATIC);
+        assertThat(settings.tamada().guard()).isEqualTo(FencingMode.AUTOMATIC);
         assertThat(settings.log()).isEqualTo(LogSettings.DEFAULTS);
         assertThat(SettingsText.warnings(SettingsText.LEAST)).isEmpty();
     }
@@ -249,8 +251,8 @@ class SettingsReaderTest {
         TreeMap<String, String> parameters = new TreeMap<>();
         parameters.put("jit", "on");
         parameters.put("max_connections", "100");
-        PostgresPart dynamic =
-                PostgresPart.DEFAULTS
+        PostgresSection dynamic =
+                PostgresSection.DEFAULTS
                         .with()
                         .usePgRewind(true)
                         .removeDataDirectoryOnRewindFailure(true)
@@ -259,7 +261,7 @@ class SettingsReaderTest {
                         .ident(List.of("y"))
                         .build();
 
-        PostgresPart effective = postgresql.over(dynamic, null);
+        PostgresSection effective = postgresql.over(dynamic, null);
 
         assertThat(effective.usePgRewind()).isFalse();
         assertThat(effective.removeDataDirectoryOnRewindFailure()).isTrue();
@@ -272,20 +274,20 @@ class SettingsReaderTest {
 
     @Test
     void recoverySettingsAndTheFileToIncludeCountFromTheFileOrElseFromTheStore() {
-        PostgresPart dynamic =
-                PostgresPart.DEFAULTS
+        PostgresSection dynamic =
+                PostgresSection.DEFAULTS
                         .with()
                         .usePgRewind(true)
                         .removeDataDirectoryOnRewindFailure(true)
                         .recoveryConf(new TreeMap<>(Map.of("restore_command", "fetch %f")))
                         .customConf("/etc/cluster.conf")
                         .build();
-        PostgresPart silent =
+        PostgresSection silent =
                 SettingsText.loaded(SettingsText.LEAST).postgresql().over(dynamic, null);
         assertThat(silent.recoveryConf()).containsEntry("restore_command", "fetch %f");
         assertThat(silent.customConf()).isEqualTo("/etc/cluster.conf");
 
-        PostgresPart own =
+        PostgresSection own =
                 SettingsText.loaded(
                                 SettingsText.LEAST
                                         + "  custom_conf: own.conf\n"
@@ -327,10 +329,10 @@ class SettingsReaderTest {
 
         assertThat(settings.rest().listen()).isEqualTo(new HostPort("*", 8008));
         assertThat(settings.rest().authentication())
-                .isEqualTo(new RestSettings.Credentials("me", new Secret("a:b")));
+                .isEqualTo(new RestSettings.RestCredentials("me", new Secret("a:b")));
         assertThat(settings.postgresql().baseBackupOptions())
                 .containsExactly("--max-rate=100M", "--checkpoint=fast");
-        assertThat(settings.watchdog().mode()).isEqualTo(Mode.REQUIRED);
+        assertThat(settings.watchdog().mode()).isEqualTo(FencingMode.REQUIRED);
         assertThat(settings.bootstrap().initdbOptions())
                 .containsExactly("--encoding=UTF8", "--data-checksums");
         assertThat(settings.bootstrap().isThere()).isTrue();

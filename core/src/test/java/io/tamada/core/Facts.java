@@ -1,7 +1,7 @@
 package io.tamada.core;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SlotSettings;
@@ -19,9 +19,9 @@ import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
@@ -292,7 +292,7 @@ public final class Facts {
                 PendingRestart.NONE,
                 150_000,
                 "2026-01-01 00:00:00+00",
-                ServerStatus.Synchronous.NONE,
+                ServerStatus.SyncStatus.NONE,
                 false,
                 ServerStatus.Replay.UNDER_WAY,
                 ServerStatus.ReplayWait.NONE);
@@ -302,7 +302,7 @@ public final class Facts {
         return new ServerProcess.Answering(status);
     }
 
-    public static ServerProcess silent() {
+    public static ServerProcess notAnswering() {
         return new ServerProcess.NotAnswering(ago(5), false);
     }
 
@@ -336,26 +336,26 @@ public final class Facts {
     /// The guard is required and has been missing since then.
     public static FencingStatus guardMissing(Monotonic since) {
         return new FencingStatus(
-                FencingStatus.Rung.unavailable(
-                        FencingStatus.Mode.REQUIRED, "it does not start", since),
-                FencingStatus.Rung.OFF);
+                FencingStatus.Layer.unavailable(
+                        FencingStatus.FencingMode.REQUIRED, "it does not start", since),
+                FencingStatus.Layer.OFF);
     }
 
-    public static Operation running(Operation.Kind kind) {
-        return new Operation.Running(kind, ago(1), "at work");
+    public static ServerTask running(ServerTask.TaskKind kind) {
+        return new ServerTask.Running(kind, ago(1), "at work");
     }
 
-    public static Operation succeeded(Operation.Kind kind) {
-        return new Operation.Succeeded(kind, ago(1));
+    public static ServerTask succeeded(ServerTask.TaskKind kind) {
+        return new ServerTask.Succeeded(kind, ago(1));
     }
 
     /// Failed long enough ago for the next attempt to be due.
-    public static Operation failed(Operation.Kind kind, int attempt) {
-        return new Operation.Failed(kind, ago(3600), "no luck", attempt);
+    public static ServerTask failed(ServerTask.TaskKind kind, int attempt) {
+        return new ServerTask.Failed(kind, ago(3600), "no luck", attempt);
     }
 
-    public static Operation justFailed(Operation.Kind kind, int attempt) {
-        return new Operation.Failed(kind, NOW, "no luck", attempt);
+    public static ServerTask justFailed(ServerTask.TaskKind kind, int attempt) {
+        return new ServerTask.Failed(kind, NOW, "no luck", attempt);
     }
 
     public static PeerReport.Answered standbyPeer(MemberName name, int timeline, long position) {
@@ -380,7 +380,7 @@ public final class Facts {
     }
 
     public static Storage storageHangs(long secondsAgo) {
-        return new Storage(new Storage.Late(ago(secondsAgo)), null, null);
+        return new Storage(new Storage.Stalled(ago(secondsAgo)), null, null);
     }
 
     /// Small writes succeed, but a WAL segment does not fit any more.
@@ -403,11 +403,11 @@ public final class Facts {
             return this;
         }
 
-        private ConfigBuilder withPostgres(UnaryOperator<PostgresPart> change) {
+        private ConfigBuilder withPostgres(UnaryOperator<PostgresSection> change) {
             return with(c -> c.withPostgres(change.apply(c.postgres())));
         }
 
-        private ConfigBuilder withSynchronous(UnaryOperator<ClusterConfig.Synchronous> change) {
+        private ConfigBuilder withSynchronous(UnaryOperator<ClusterConfig.SyncSettings> change) {
             return with(c -> c.withSynchronous(change.apply(c.synchronous())));
         }
 
@@ -478,14 +478,14 @@ public final class Facts {
             return withPostgres(p -> p.withUseSlots(false));
         }
 
-        public ConfigBuilder rejoin(boolean rebuildStandby, long rebuildLag, int patience) {
+        public ConfigBuilder rejoin(boolean rebuildStandby, long rebuildLag, int timeout) {
             return with(
                     c ->
                             c.withRejoin(
-                                    new ClusterConfig.Rejoin(
+                                    new ClusterConfig.RejoinSettings(
                                             rebuildStandby,
                                             rebuildLag,
-                                            Duration.ofSeconds(patience))));
+                                            Duration.ofSeconds(timeout))));
         }
 
         public ConfigBuilder storageTimeout(int seconds) {

@@ -1,6 +1,7 @@
 package io.tamada.core;
 
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.ClusterView;
@@ -8,18 +9,17 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.FailsafeMembers;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
-import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
+import io.tamada.core.decision.DcsWriteState;
 import io.tamada.core.decision.Decider;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.LocalKnowledge;
-import io.tamada.core.decision.Memory;
+import io.tamada.core.decision.LoopMemory;
 import io.tamada.core.decision.Observation;
-import io.tamada.core.decision.OrderProgress;
 import io.tamada.core.decision.RunMode;
-import io.tamada.core.decision.StoreWrites;
-import io.tamada.core.decision.Switchover;
+import io.tamada.core.decision.ServerRequestProgress;
+import io.tamada.core.decision.SwitchoverProgress;
 import io.tamada.core.decision.SynchronousMemory;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.fencing.FencingStatus;
@@ -33,9 +33,9 @@ import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.quorum.SyncTransition;
 import io.tamada.core.rejoin.RejoinState;
@@ -68,14 +68,14 @@ public final class Scene {
     private @Nullable FailoverRequest failover;
     private DataDirectory directory = Facts.standbyData(1, 5000);
     private ServerProcess process = Facts.answering(Facts.streamingFrom(Facts.AT_B, 1, 5000));
-    private Operation operation = new Operation.None();
+    private ServerTask task = new ServerTask.None();
     private Storage storage = Storage.UNPROBED;
-    private @Nullable Monotonic storageTroubleSeenAt;
+    private @Nullable Monotonic storageProblemSeenAt;
     private FencingStatus fencing = FencingStatus.OFF;
     private FailsafeMembers failsafe = FailsafeMembers.NONE;
     private LocalKnowledge knowledge = LocalKnowledge.NONE;
-    private @Nullable OrderProgress orderProgress;
-    private @Nullable Switchover switchover;
+    private @Nullable ServerRequestProgress requestProgress;
+    private @Nullable SwitchoverProgress switchover;
     private @Nullable PoolerPause poolers;
     private @Nullable Duration requestDueIn;
     private @Nullable Duration pauseEndsIn;
@@ -91,16 +91,16 @@ public final class Scene {
     private @Nullable Timeline divergedFrom;
     private @Nullable Timeline claimedTimeline;
     private @Nullable Monotonic statusWrittenAt;
-    private int unprovenRenewals;
+    private int unconfirmedRenewals;
     private SlotMemory slots = SlotMemory.NONE;
     private LeaderSlots leaderSlots = LeaderSlots.NONE;
     private ClusterStatus status = ClusterStatus.EMPTY;
     private RejoinState rejoinState = RejoinState.NONE;
     private RecoveryProgress recoveryProgress = RecoveryProgress.UNKNOWN;
-    private @Nullable Monotonic shutSince;
+    private @Nullable Monotonic refusingSince;
     private @Nullable LoginFailure loginFailure;
     private @Nullable MemberName rebuilding;
-    private SyncTransition.Doubt syncDoubt = SyncTransition.Doubt.NONE;
+    private SyncTransition.UnresolvedWrite pendingSyncWrite = SyncTransition.UnresolvedWrite.NONE;
     private SynchronousMemory synchronous = SynchronousMemory.FRESH;
 
     private Scene() {}
@@ -133,7 +133,7 @@ public final class Scene {
     }
 
     /// The store does not answer, and the lease is not ours.
-    public static Scene storeSilent() {
+    public static Scene dcsUnreachable() {
         return new Scene()
                 .storeAnswers(false)
                 .lease(new LeaderLease.Unknown())
@@ -221,8 +221,8 @@ public final class Scene {
         return this;
     }
 
-    public Scene operation(Operation value) {
-        operation = value;
+    public Scene operation(ServerTask value) {
+        task = value;
         return this;
     }
 
@@ -238,7 +238,7 @@ public final class Scene {
     }
 
     /// What this leader has begun to do about a request.
-    public Scene switchover(@Nullable Switchover value) {
+    public Scene switchover(@Nullable SwitchoverProgress value) {
         switchover = value;
         return this;
     }
@@ -269,8 +269,8 @@ public final class Scene {
                         Facts.timeline(1),
                         1,
                         null,
-                        new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                        ClusterRecord.Said.NOTHING);
+                        new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                        ClusterRecord.LastLeaderState.EMPTY);
         return knowledge(
                 new LocalKnowledge(
                         null,
@@ -280,11 +280,11 @@ public final class Scene {
                         null,
                         null,
                         null,
-                        LocalKnowledge.Doubt.NONE));
+                        LocalKnowledge.StaleDcsSuspicion.NONE));
     }
 
-    public Scene orderProgress(OrderProgress value) {
-        orderProgress = value;
+    public Scene requestProgress(ServerRequestProgress value) {
+        requestProgress = value;
         return this;
     }
 
@@ -338,12 +338,12 @@ public final class Scene {
     /// The storage has been seen to be in trouble for as long as it is.
     public Scene storage(Storage value) {
         storage = value;
-        storageTroubleSeenAt = value.troubledSince();
+        storageProblemSeenAt = value.failingSince();
         return this;
     }
 
-    public Scene storageTroubleSeenAt(Monotonic since) {
-        storageTroubleSeenAt = since;
+    public Scene storageProblemSeenAt(Monotonic since) {
+        storageProblemSeenAt = since;
         return this;
     }
 
@@ -362,8 +362,8 @@ public final class Scene {
         return this;
     }
 
-    public Scene unprovenRenewals(int value) {
-        unprovenRenewals = value;
+    public Scene unconfirmedRenewals(int value) {
+        unconfirmedRenewals = value;
         return this;
     }
 
@@ -374,7 +374,7 @@ public final class Scene {
 
     /// A write of the `sync` key may still be under way.
     public Scene syncMayChange() {
-        syncDoubt = SyncTransition.Doubt.EARLIER_WRITE_MAY_ARRIVE;
+        pendingSyncWrite = SyncTransition.UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE;
         return this;
     }
 
@@ -409,8 +409,8 @@ public final class Scene {
         return this;
     }
 
-    public Scene shutSince(Monotonic value) {
-        shutSince = value;
+    public Scene refusingSince(Monotonic value) {
+        refusingSince = value;
         return this;
     }
 
@@ -451,40 +451,40 @@ public final class Scene {
                 storeAnswers ? null : "no answer",
                 holdsInitialization,
                 config,
-                config.timing(ClusterConfig.MemberKinds.ONLY_TAMADAS),
+                config.timing(ClusterConfig.MemberKinds.TAMADA_ONLY),
                 lease,
                 new LocalPostgres(
                         directory,
                         process,
-                        operation,
+                        task,
                         storage,
                         recoveryProgress,
                         leaderSlots,
-                        operation instanceof Operation.Failed(Operation.Kind kind, _, _, _)
-                                && kind == Operation.Kind.PROMOTE,
-                        shutSince,
+                        task instanceof ServerTask.Failed(ServerTask.TaskKind kind, _, _, _)
+                                && kind == ServerTask.TaskKind.PROMOTE,
+                        refusingSince,
                         loginFailure),
                 fencing,
                 knowledge,
-                new StoreWrites(unprovenRenewals, statusWrittenAt, syncDoubt),
+                new DcsWriteState(unconfirmedRenewals, statusWrittenAt, pendingSyncWrite),
                 requestDueIn,
                 pauseEndsIn,
-                orderProgress == null ? null : orderProgress.ticket(),
+                requestProgress == null ? null : requestProgress.ticket(),
                 peers,
-                Memory.fresh(startedAt)
+                LoopMemory.fresh(startedAt)
                         .with()
                         .everRead(everRead)
                         .primaryDownSince(primaryDownSince)
                         .uninitializedSince(uninitializedSince)
                         .leaderlessSince(leaderlessSince)
-                        .storageTroubleSeenAt(storageTroubleSeenAt)
+                        .storageProblemSeenAt(storageProblemSeenAt)
                         .raceBarredUntil(raceBarredUntil)
                         .divergedFrom(divergedFrom)
                         .slots(slots)
                         .synchronous(synchronous)
                         .rejoinState(rejoinState)
                         .switchover(switchover)
-                        .order(orderProgress)
+                        .serverRequest(requestProgress)
                         .build(),
                 poolers);
     }
@@ -492,7 +492,7 @@ public final class Scene {
     private @Nullable LeaderKey leaderKey() {
         MemberName leader =
                 switch (lease) {
-                    case LeaderLease.Held _, LeaderLease.Unconfirmed _, LeaderLease.FormerLife _ ->
+                    case LeaderLease.Held _, LeaderLease.Unconfirmed _, LeaderLease.PreviousRun _ ->
                             Facts.A;
                     case LeaderLease.HeldByOther(MemberName other) -> other;
                     case LeaderLease.Vacant _, LeaderLease.Unknown _ -> null;
@@ -506,7 +506,7 @@ public final class Scene {
 
     /// With pooling on.
     public Scene pooling(@Nullable PoolerPause answer) {
-        config = config.withPooling(PoolingSettings.OFF.withEnabled(true));
+        config = config.withPooling(ClusterPoolingSettings.OFF.withEnabled(true));
         poolers = answer;
         return this;
     }

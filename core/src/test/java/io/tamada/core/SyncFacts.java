@@ -5,7 +5,7 @@ import io.tamada.core.decision.SynchronousMemory;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.postgres.StandbyNames;
@@ -53,38 +53,38 @@ public final class SyncFacts {
                 Facts.lsn(flushed),
                 Facts.lsn(flushed),
                 Facts.lsn(flushed),
-                ServerStatus.Lag.UNKNOWN,
+                ServerStatus.ReplicationLag.UNKNOWN,
                 4711);
     }
 
     /// A primary that has written up to 5000.
     public static ServerStatus primary(String names, ReplicationConnection... connections) {
-        return with(Facts.primaryStatus(1, 5000), names, ClientGate.OPEN, connections);
+        return with(Facts.primaryStatus(1, 5000), names, ClientAdmission.OPEN, connections);
     }
 
     /// The same, while its checkpointer is at an immediate checkpoint.
     public static ServerStatus checkpointing(String names, ReplicationConnection... connections) {
         return with(
                 Facts.primaryStatus(1, 5000),
-                new ServerStatus.Synchronous(names, ClientGate.OPEN, false),
+                new ServerStatus.SyncStatus(names, ClientAdmission.OPEN, false),
                 connections);
     }
 
     public static ServerStatus gated(String names, ReplicationConnection... connections) {
-        return with(Facts.primaryStatus(1, 5000), names, ClientGate.SHUT, connections);
+        return with(Facts.primaryStatus(1, 5000), names, ClientAdmission.SHUT, connections);
     }
 
     public static ServerStatus with(
             ServerStatus status,
             String names,
-            ClientGate gate,
+            ClientAdmission admission,
             ReplicationConnection... connections) {
-        return with(status, new ServerStatus.Synchronous(names, gate, true), connections);
+        return with(status, new ServerStatus.SyncStatus(names, admission, true), connections);
     }
 
     private static ServerStatus with(
             ServerStatus status,
-            ServerStatus.Synchronous synchronous,
+            ServerStatus.SyncStatus synchronous,
             ReplicationConnection... connections) {
         return status.withReplication(List.of(connections)).withSynchronous(synchronous);
     }
@@ -93,7 +93,7 @@ public final class SyncFacts {
     public static SynchronousMemory settled(String names, long written) {
         return new SynchronousMemory(
                 null,
-                new SynchronousMemory.Sight(
+                new SynchronousMemory.ObservedNames(
                         StandbyNames.parse(names),
                         Facts.primaryStatus(1, 1).postmasterStart(),
                         Facts.ago(60),

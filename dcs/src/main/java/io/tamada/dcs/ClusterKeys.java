@@ -24,7 +24,7 @@ public final class ClusterKeys {
 
     /// Every member says that it has stopped, or streams no more, in the middle of a change of
     /// leader. A turn for each would hold up the one for the leader key.
-    private static final Duration UNTIL_NEXT_NEWS = Duration.ofMillis(100);
+    private static final Duration COALESCING_DELAY = Duration.ofMillis(100);
 
     private final String prefix;
     final Bytes leader;
@@ -40,7 +40,7 @@ public final class ClusterKeys {
     final Bytes leaders;
     final Bytes configHistory;
     final Bytes nodes;
-    final Bytes turn;
+    final Bytes membershipLock;
 
     /// Beside the cluster's prefix: every member reads all below it in every turn.
     final Bytes events;
@@ -71,7 +71,7 @@ public final class ClusterKeys {
         leaders = key("tamada/leaders");
         configHistory = key("tamada/config_history");
         nodes = key(NODES);
-        turn = key("tamada/turn");
+        membershipLock = key("tamada/turn");
         eventsChanged = key("tamada/events_changed");
         activeOperations = key(OPERATIONS);
         String sibling = prefix.substring(0, prefix.length() - 1);
@@ -154,12 +154,12 @@ public final class ClusterKeys {
     }
 
     /// How long a change that [#wakes] may wait for the next turn.
-    public Duration patience(Bytes key, @Nullable Bytes after) {
+    public Duration wakeDelay(Bytes key, @Nullable Bytes after) {
         if (after == null) {
             return beginsRace(key, after) ? UNTIL_SERVER_ANSWERS : Duration.ZERO;
         }
         return nameOf(key).startsWith(MEMBERS) && !MemberCodec.isServing(after)
-                ? UNTIL_NEXT_NEWS
+                ? COALESCING_DELAY
                 : Duration.ZERO;
     }
 

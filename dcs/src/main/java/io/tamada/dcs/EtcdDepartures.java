@@ -2,7 +2,7 @@ package io.tamada.dcs;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeRecord;
-import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.dcs.codec.NodeRecordCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
@@ -32,7 +32,7 @@ public final class EtcdDepartures {
     }
 
     /// Records that a member, whose agent has just stopped, leaves the cluster.
-    public Reply<Boolean> announce(MemberName name, Duration timeout) {
+    public EtcdResult<Boolean> announce(MemberName name, Duration timeout) {
         return depart(name, List.of(), List.of(), timeout);
     }
 
@@ -40,7 +40,7 @@ public final class EtcdDepartures {
     ///
     /// @param nodes its node records; empty for a member without managed etcd.
     /// @return false when the member has registered again in the meantime. Nothing is changed then.
-    public Reply<Boolean> remove(MemberName name, List<NodeRecord> nodes, Duration timeout) {
+    public EtcdResult<Boolean> remove(MemberName name, List<NodeRecord> nodes, Duration timeout) {
         return depart(
                 name,
                 List.of(new Compare.CreateRevisionIs(keys.member(name), 0)),
@@ -49,14 +49,14 @@ public final class EtcdDepartures {
     }
 
     /// Removes nodes whose name now belongs to a replacement. The name stays in the cluster.
-    public Reply<Boolean> removeReplaced(List<NodeRecord> nodes, Duration timeout) {
+    public EtcdResult<Boolean> removeReplaced(List<NodeRecord> nodes, Duration timeout) {
         return send(List.of(), retirements(nodes), timeout);
     }
 
     /// Records that a member with this name belongs to the cluster again.
     ///
     /// @param machine its node id, or its name if it has none.
-    public Reply<Boolean> readmit(MemberName name, String machine, Duration timeout) {
+    public EtcdResult<Boolean> readmit(MemberName name, String machine, Duration timeout) {
         return send(
                 List.of(),
                 List.of(
@@ -83,9 +83,9 @@ public final class EtcdDepartures {
     }
 
     /// Runs a transaction that also records the departure of a member.
-    Reply<Boolean> depart(
+    EtcdResult<Boolean> depart(
             MemberName name, List<Compare> guards, List<Op> writes, Duration timeout) {
-        return EtcdNodeRecords.reply(
+        return EtcdNodeRecords.result(
                 kv.leaseGrant(DEPARTURE_RETENTION.toSeconds(), timeout.dividedBy(2)),
                 lease -> {
                     List<Op> all = new ArrayList<>(writes);
@@ -98,9 +98,9 @@ public final class EtcdDepartures {
                 });
     }
 
-    Reply<Boolean> send(List<Compare> guards, List<Op> writes, Duration timeout) {
-        return EtcdNodeRecords.reply(
+    EtcdResult<Boolean> send(List<Compare> guards, List<Op> writes, Duration timeout) {
+        return EtcdNodeRecords.result(
                 kv.txn(new Txn(guards, writes, List.of()), timeout),
-                answer -> new Reply.Done<>(answer.succeeded()));
+                answer -> new EtcdResult.Done<>(answer.succeeded()));
     }
 }

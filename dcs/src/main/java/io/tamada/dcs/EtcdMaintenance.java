@@ -1,6 +1,6 @@
 package io.tamada.dcs;
 
-import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import java.time.Duration;
 import java.util.List;
 
@@ -12,15 +12,15 @@ public interface EtcdMaintenance {
     record Alarm(long memberId, String kind) {}
 
     /// The alarms that stand; with `NOSPACE` etcd refuses every write.
-    Reply<List<Alarm>> alarms(Duration timeout);
+    EtcdResult<List<Alarm>> alarms(Duration timeout);
 
-    Reply<List<Alarm>> disarm(Alarm alarm, Duration timeout);
+    EtcdResult<List<Alarm>> disarm(Alarm alarm, Duration timeout);
 
     /// Forgets what was before this revision, and returns when that is done on the disk of the
     /// member asked.
-    Reply<Boolean> compact(long revision, Duration timeout);
+    EtcdResult<Boolean> compact(long revision, Duration timeout);
 
     /// Gives the space that nothing holds back to the disk. The member at this client URL serves
     /// nobody meanwhile.
-    Reply<Boolean> defragment(String clientUrl, Duration timeout);
+    EtcdResult<Boolean> defragment(String clientUrl, Duration timeout);
 }

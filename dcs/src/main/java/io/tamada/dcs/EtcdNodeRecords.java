@@ -2,18 +2,18 @@ package io.tamada.dcs;
 
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
-import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.NodeRecords;
 import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.codec.NodeRecordCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.EtcdKv.GrantAnswer;
+import io.tamada.dcs.kv.EtcdKv.GrantResult;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -43,7 +43,7 @@ public final class EtcdNodeRecords implements NodeRecords {
     private final TimeSource clock;
 
     /// The records that were told of as unreadable, by key and revision.
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> warned = new HashSet<>();
 
     /// Who has asked for the turn; null before that.
     private @Nullable Bytes self;
@@ -57,8 +57,8 @@ public final class EtcdNodeRecords implements NodeRecords {
     }
 
     @Override
-    public Reply<List<NodeRecord>> read(Duration timeout) {
-        return reply(
+    public EtcdResult<List<NodeRecord>> read(Duration timeout) {
+        return result(
                 kv.range(new KeyRange.Prefix(keys.nodes), timeout),
                 answer -> {
                     List<NodeRecord> records = new ArrayList<>();
@@ -67,16 +67,16 @@ public final class EtcdNodeRecords implements NodeRecords {
                                 NodeRecordCodec.decode(keys.nodeOf(key.key()), key.value());
                         if (record != null) {
                             records.add(record);
-                        } else if (told.add(key.key() + "@" + key.modRevision())) {
+                        } else if (warned.add(key.key() + "@" + key.modRevision())) {
                             LOG.warn("{} is no record of a node: {}", key.key(), key.value());
                         }
                     }
-                    return new Reply.Done<>(List.copyOf(records));
+                    return new EtcdResult.Done<>(List.copyOf(records));
                 });
     }
 
     @Override
-    public Reply<Boolean> write(NodeRecord record, Duration timeout) {
+    public EtcdResult<Boolean> write(NodeRecord record, Duration timeout) {
         Op put = new Op.Put(keys.node(record.id()), NodeRecordCodec.encode(record), 0);
         Compare notRemoved =
                 new Compare.CreateRevisionIs(clusterKeys.removed(record.id().value()), 0);
@@ -86,17 +86,17 @@ public final class EtcdNodeRecords implements NodeRecords {
     /// The member key goes only if no other node has that name by now: one that came back with an
     /// empty disk has another id and the same name. The replaced node must then never rejoin.
     @Override
-    public Reply<Boolean> forget(NodeRecord record, Duration timeout) {
-        Budget budget = Budget.of(clock, timeout);
+    public EtcdResult<Boolean> forget(NodeRecord record, Duration timeout) {
+        TimeBudget budget = TimeBudget.of(clock, timeout);
         return switch (kv.range(new KeyRange.Prefix(keys.nodes), budget.left())) {
-            case KvReply.Answered<RangeAnswer>(RangeAnswer answer) ->
+            case KvResult.Answered<RangeResult>(RangeResult answer) ->
                     forget(record, answer.kvs(), answer.header().revision(), budget);
-            case KvReply<RangeAnswer> none -> reply(none, _ -> new Reply.Done<>(false));
+            case KvResult<RangeResult> none -> result(none, _ -> new EtcdResult.Done<>(false));
         };
     }
 
-    private Reply<Boolean> forget(
-            NodeRecord record, List<KeyValue> nodes, long revision, Budget budget) {
+    private EtcdResult<Boolean> forget(
+            NodeRecord record, List<KeyValue> nodes, long revision, TimeBudget budget) {
         Bytes own = keys.node(record.id());
         List<Compare> unchanged = new ArrayList<>();
         boolean nameIsTaken = false;
@@ -108,10 +108,10 @@ public final class EtcdNodeRecords implements NodeRecords {
             unchanged.add(new Compare.CreateRevisionIs(node.key(), node.createRevision()));
         }
         if (nodes.stream().noneMatch(node -> node.key().equals(own))) {
-            return new Reply.Done<>(false);
+            return new EtcdResult.Done<>(false);
         }
         Op delete = new Op.Delete(own);
-        Reply<Boolean> reply =
+        EtcdResult<Boolean> response =
                 nameIsTaken
                         ? departures.send(
                                 unchanged,
@@ -122,82 +122,88 @@ public final class EtcdNodeRecords implements NodeRecords {
                                 unchanged,
                                 List.of(delete, new Op.Delete(clusterKeys.member(record.name()))),
                                 budget.left());
-        return reply instanceof Reply.Done<Boolean>(Boolean done) && !done
-                ? new Reply.Refused<>("the nodes' records have changed since revision " + revision)
-                : reply;
+        return response instanceof EtcdResult.Done<Boolean>(Boolean done) && !done
+                ? new EtcdResult.Refused<>(
+                        "the nodes' records have changed since revision " + revision)
+                : response;
     }
 
     /// Each time on a new lease, which has its full length from when it was asked for: a grant goes
     /// through Raft, and a renewal that a deposed leader of etcd has answered would prove nothing.
     /// The former lease runs out.
     @Override
-    public Reply<Boolean> holdTurn(NodeId node, Duration ttl, Duration timeout) {
-        Budget budget = Budget.of(clock, timeout);
+    public EtcdResult<Boolean> holdLock(NodeId node, Duration ttl, Duration timeout) {
+        TimeBudget budget = TimeBudget.of(clock, timeout);
         Bytes holder = Bytes.utf8(node.value());
         self = holder;
-        return switch (kv.range(new KeyRange.Key(keys.turn), budget.left())) {
-            case KvReply.Answered<RangeAnswer>(RangeAnswer answer) -> {
+        return switch (kv.range(new KeyRange.Key(keys.membershipLock), budget.left())) {
+            case KvResult.Answered<RangeResult>(RangeResult answer) -> {
                 KeyValue turn = answer.kvs().isEmpty() ? null : answer.kvs().getFirst();
                 if (turn != null && !turn.value().equals(holder)) {
-                    yield new Reply.Done<>(false);
+                    yield new EtcdResult.Done<>(false);
                 }
                 yield take(holder, turn == null ? 0 : turn.modRevision(), ttl, budget);
             }
-            case KvReply<RangeAnswer> none -> reply(none, _ -> new Reply.Done<>(false));
+            case KvResult<RangeResult> none -> result(none, _ -> new EtcdResult.Done<>(false));
         };
     }
 
-    private Reply<Boolean> take(Bytes holder, long seenRevision, Duration ttl, Budget budget) {
+    private EtcdResult<Boolean> take(
+            Bytes holder, long seenRevision, Duration ttl, TimeBudget budget) {
         long seconds = ttl.plusNanos(999_999_999).toSeconds();
         return switch (kv.leaseGrant(seconds, budget.left())) {
-            case KvReply.Answered<GrantAnswer>(GrantAnswer granted) ->
-                    reply(
+            case KvResult.Answered<GrantResult>(GrantResult granted) ->
+                    result(
                             kv.txn(
                                     new Txn(
                                             List.of(
                                                     new Compare.ModRevisionIs(
-                                                            keys.turn, seenRevision)),
+                                                            keys.membershipLock, seenRevision)),
                                             List.of(
                                                     new Op.Put(
-                                                            keys.turn, holder, granted.leaseId())),
+                                                            keys.membershipLock,
+                                                            holder,
+                                                            granted.leaseId())),
                                             List.of()),
                                     budget.left()),
-                            answer -> new Reply.Done<>(answer.succeeded()));
-            case KvReply<GrantAnswer> none -> reply(none, _ -> new Reply.Done<>(false));
+                            answer -> new EtcdResult.Done<>(answer.succeeded()));
+            case KvResult<GrantResult> none -> result(none, _ -> new EtcdResult.Done<>(false));
         };
     }
 
     @Override
-    public void giveTurnBack(Duration timeout) {
+    public void releaseLock(Duration timeout) {
         Bytes holder = self;
         if (holder == null) {
             return;
         }
-        Budget budget = Budget.of(clock, timeout);
-        if (kv.range(new KeyRange.Key(keys.turn), budget.left())
-                        instanceof KvReply.Answered<RangeAnswer>(RangeAnswer answer)
+        TimeBudget budget = TimeBudget.of(clock, timeout);
+        if (kv.range(new KeyRange.Key(keys.membershipLock), budget.left())
+                        instanceof KvResult.Answered<RangeResult>(RangeResult answer)
                 && !answer.kvs().isEmpty()
                 && answer.kvs().getFirst().value().equals(holder)) {
             // By its revision: were this to arrive late, it would not take a later turn away.
             long revision = answer.kvs().getFirst().modRevision();
-            KvReply<TxnAnswer> _ =
+            KvResult<TxnResult> _ =
                     kv.txn(
                             new Txn(
-                                    List.of(new Compare.ModRevisionIs(keys.turn, revision)),
-                                    List.of(new Op.Delete(keys.turn)),
+                                    List.of(
+                                            new Compare.ModRevisionIs(
+                                                    keys.membershipLock, revision)),
+                                    List.of(new Op.Delete(keys.membershipLock)),
                                     List.of()),
                             budget.left());
         }
     }
 
-    static <A, T> Reply<T> reply(KvReply<A> reply, Function<A, Reply<T>> answered) {
-        return switch (reply) {
-            case KvReply.Answered<A>(A answer) -> answered.apply(answer);
-            case KvReply.NotApplied<A>(var cause, String reason) ->
-                    cause == KvReply.Cause.REJECTED
-                            ? new Reply.Refused<>(reason)
-                            : new Reply.Unknown<>(reason);
-            case KvReply.Unknown<A>(String reason) -> new Reply.Unknown<>(reason);
+    static <A, T> EtcdResult<T> result(KvResult<A> response, Function<A, EtcdResult<T>> answered) {
+        return switch (response) {
+            case KvResult.Answered<A>(A answer) -> answered.apply(answer);
+            case KvResult.NotApplied<A>(var cause, String reason) ->
+                    cause == KvResult.NotAppliedCause.REJECTED
+                            ? new EtcdResult.Refused<>(reason)
+                            : new EtcdResult.Unknown<>(reason);
+            case KvResult.Unknown<A>(String reason) -> new EtcdResult.Unknown<>(reason);
         };
     }
 }

@@ -1,9 +1,9 @@
 package io.tamada.dcs;
 
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// wrong leaves the outcome unknown, and the loop reads again.
 final class GuardedWrites {
 
-    static final WriteOutcome NO_SESSION = new WriteOutcome.Unknown("there is no session");
+    static final WriteResult NO_SESSION = new WriteResult.Unknown("there is no session");
 
     private final EtcdKv kv;
-    private final Session session;
+    private final LeaseSession session;
 
-    GuardedWrites(EtcdKv kv, Session session) {
+    GuardedWrites(EtcdKv kv, LeaseSession session) {
         this.kv = kv;
         this.session = session;
     }
@@ -34,49 +34,49 @@ final class GuardedWrites {
 
     /// @param refusal why, when the guards do not hold.
     /// @param done told of the answer when the write was made.
-    WriteOutcome send(
+    WriteResult send(
             List<Compare> guards,
             Op write,
             String refusal,
-            Budget budget,
-            Consumer<TxnAnswer> done) {
+            TimeBudget budget,
+            Consumer<TxnResult> done) {
         return run(new Txn(guards, List.of(write), List.of()), null, refusal, budget, done);
     }
 
     /// As {@link #send}, and done as well when the key already is as it was wanted: then an
     /// earlier attempt has succeeded without our knowing.
-    WriteOutcome sendOrFind(
+    WriteResult sendOrFind(
             List<Compare> guards,
             Op write,
-            InitializationClaim.Wanted wanted,
+            InitializationClaim.ExpectedKey wanted,
             String refusal,
-            Budget budget,
-            Consumer<TxnAnswer> done) {
+            TimeBudget budget,
+            Consumer<TxnResult> done) {
         Txn txn = new Txn(guards, List.of(write), List.of(wanted.read()));
         return run(txn, wanted, refusal, budget, done);
     }
 
-    private WriteOutcome run(
+    private WriteResult run(
             Txn txn,
-            InitializationClaim.@Nullable Wanted wanted,
+            InitializationClaim.@Nullable ExpectedKey wanted,
             String refusal,
-            Budget budget,
-            Consumer<TxnAnswer> done) {
+            TimeBudget budget,
+            Consumer<TxnResult> done) {
         return switch (kv.txn(txn, budget.left())) {
-            case KvReply.Answered<TxnAnswer>(TxnAnswer answer) -> {
+            case KvResult.Answered<TxnResult>(TxnResult answer) -> {
                 if (answer.succeeded() || (wanted != null && wanted.isIn(answer))) {
                     done.accept(answer);
-                    yield new WriteOutcome.Done();
+                    yield new WriteResult.Done();
                 }
-                yield new WriteOutcome.Refused(refusal);
+                yield new WriteResult.Refused(refusal);
             }
-            case KvReply.NotApplied<TxnAnswer>(var cause, String reason) -> {
-                if (cause == KvReply.Cause.LEASE_NOT_FOUND) {
+            case KvResult.NotApplied<TxnResult>(var cause, String reason) -> {
+                if (cause == KvResult.NotAppliedCause.LEASE_NOT_FOUND) {
                     session.forgetLease();
                 }
-                yield new WriteOutcome.Unknown(reason);
+                yield new WriteResult.Unknown(reason);
             }
-            case KvReply.Unknown<TxnAnswer>(String reason) -> new WriteOutcome.Unknown(reason);
+            case KvResult.Unknown<TxnResult>(String reason) -> new WriteResult.Unknown(reason);
         };
     }
 }

@@ -1,10 +1,10 @@
 package io.tamada.dcs;
 
 import io.tamada.core.cluster.SystemIdentifier;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
@@ -20,7 +20,7 @@ final class InitializationClaim {
 
     private final GuardedWrites writes;
     private final ClusterKeys keys;
-    private final Session session;
+    private final LeaseSession session;
     private final Leadership leadership;
 
     /// Create revision of our claim; zero when there is none.
@@ -29,7 +29,7 @@ final class InitializationClaim {
     private long claimLease;
 
     InitializationClaim(
-            GuardedWrites writes, ClusterKeys keys, Session session, Leadership leadership) {
+            GuardedWrites writes, ClusterKeys keys, LeaseSession session, Leadership leadership) {
         this.writes = writes;
         this.keys = keys;
         this.session = session;
@@ -46,7 +46,7 @@ final class InitializationClaim {
         return ours;
     }
 
-    WriteOutcome claim(Budget budget) {
+    WriteResult claim(TimeBudget budget) {
         long lease = session.leaseId();
         if (lease == 0) {
             return GuardedWrites.NO_SESSION;
@@ -63,10 +63,10 @@ final class InitializationClaim {
     }
 
     /// Brings a claim along when the session has another lease than the one it was made on.
-    WriteOutcome follow(Budget budget) {
+    WriteResult follow(TimeBudget budget) {
         long lease = session.leaseId();
         if (claimed == 0 || claimLease == lease) {
-            return new WriteOutcome.Done();
+            return new WriteResult.Done();
         }
         return writes.send(
                 stillOurs(),
@@ -76,20 +76,20 @@ final class InitializationClaim {
                 _ -> claimLease = lease);
     }
 
-    WriteOutcome complete(SystemIdentifier system, Budget budget) {
+    WriteResult complete(SystemIdentifier system, TimeBudget budget) {
         Bytes value = Bytes.utf8(system.value());
         Op put = new Op.Put(keys.initialize, value, 0);
         if (claimed != 0) {
             return writes.sendOrFind(
                     stillOurs(),
                     put,
-                    new Wanted(keys.initialize, value, claimed),
+                    new ExpectedKey(keys.initialize, value, claimed),
                     "the claim on the initialize key is lost",
                     budget,
                     _ -> forget());
         }
         if (!leadership.isHeld()) {
-            return new WriteOutcome.Refused("neither the claim nor the leader key is ours");
+            return new WriteResult.Refused("neither the claim nor the leader key is ours");
         }
         return writes.send(
                 GuardedWrites.and(
@@ -100,9 +100,9 @@ final class InitializationClaim {
                 _ -> {});
     }
 
-    WriteOutcome abandon(Budget budget) {
+    WriteResult abandon(TimeBudget budget) {
         if (claimed == 0) {
-            return new WriteOutcome.Refused("the initialize key is not claimed by this process");
+            return new WriteResult.Refused("the initialize key is not claimed by this process");
         }
         return writes.send(
                 stillOurs(),
@@ -124,13 +124,13 @@ final class InitializationClaim {
     }
 
     /// A key as it looks when an earlier, unanswered attempt of ours has succeeded.
-    record Wanted(Bytes key, Bytes value, long createRevision) {
+    record ExpectedKey(Bytes key, Bytes value, long createRevision) {
 
         Op read() {
             return new Op.Get(new KeyRange.Key(key));
         }
 
-        boolean isIn(TxnAnswer answer) {
+        boolean isIn(TxnResult answer) {
             return answer.responses().getFirst() instanceof Txn.Response.Got(List<KeyValue> kvs)
                     && !kvs.isEmpty()
                     && kvs.getFirst().value().equals(value)

@@ -4,17 +4,17 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
-import io.tamada.dcs.Session.Pulse;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.dcs.LeaseSession.KeepAliveResult;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -42,7 +42,7 @@ final class Leadership {
 
     private final EtcdKv kv;
     private final ClusterKeys keys;
-    private final Session session;
+    private final LeaseSession session;
     private final Bytes self;
 
     /// The key as it was last shown to be ours; null when none is.
@@ -62,7 +62,7 @@ final class Leadership {
 
     private @Nullable KeyValue timelineShown;
 
-    Leadership(EtcdKv kv, ClusterKeys keys, Session session, MemberName self) {
+    Leadership(EtcdKv kv, ClusterKeys keys, LeaseSession session, MemberName self) {
         this.kv = kv;
         this.keys = keys;
         this.session = session;
@@ -113,38 +113,38 @@ final class Leadership {
 
     /// Renews and proves, or moves the key to a new lease. The reading that last showed the key
     /// is the one before the keepalive, however long ago it was: terms only grow.
-    RenewOutcome renew(Duration ttl, Budget budget) {
-        if (unsettled && read(budget) instanceof Reading.NoAnswer(String reason)) {
-            return new RenewOutcome.Unknown(reason);
+    RenewResult renew(Duration ttl, TimeBudget budget) {
+        if (unsettled && read(budget) instanceof LeaderKeyReading.NoAnswer(String reason)) {
+            return new RenewResult.Unknown(reason);
         }
         OwnKey key = own;
         if (key == null) {
-            return new RenewOutcome.Lost("the leader key is not held by this process");
+            return new RenewResult.Lost("the leader key is not held by this process");
         }
         if (stragglers || !session.fits(ttl) || key.leaseId() != session.leaseId()) {
             return move(key, ttl, budget);
         }
         for (int round = 0; round < RENEWAL_ROUNDS; round++) {
             switch (session.keepAlive(budget)) {
-                case Pulse.Gone _ -> {
+                case KeepAliveResult.Gone _ -> {
                     return move(key, ttl, budget);
                 }
-                case Pulse.Unknown(String reason) -> {
-                    return new RenewOutcome.Unknown(reason);
+                case KeepAliveResult.Unknown(String reason) -> {
+                    return new RenewResult.Unknown(reason);
                 }
-                case Pulse.Alive alive -> {
+                case KeepAliveResult.Alive alive -> {
                     switch (read(budget)) {
-                        case Reading.NoAnswer(String reason) -> {
-                            return new RenewOutcome.Unknown(reason);
+                        case LeaderKeyReading.NoAnswer(String reason) -> {
+                            return new RenewResult.Unknown(reason);
                         }
-                        case Reading.NotOurs(String reason) -> {
-                            return new RenewOutcome.Lost(reason);
+                        case LeaderKeyReading.NotOurs(String reason) -> {
+                            return new RenewResult.Lost(reason);
                         }
-                        case Reading.Ours(OwnKey now) -> {
+                        case LeaderKeyReading.Ours(OwnKey now) -> {
                             if (key.raftTerm() == alive.raftTerm()
                                     && now.raftTerm() == alive.raftTerm()
                                     && now.leaseId() == session.leaseId()) {
-                                return new RenewOutcome.Renewed(alive.sentAt(), alive.ttl());
+                                return new RenewResult.Renewed(alive.sentAt(), alive.ttl());
                             }
                             key = now;
                         }
@@ -152,36 +152,36 @@ final class Leadership {
                 }
             }
         }
-        return new RenewOutcome.Unknown("etcd changes its leader; the renewal is not proven");
+        return new RenewResult.Unknown("etcd changes its leader; the renewal is not proven");
     }
 
     /// Puts the key on a new lease, as long as it is still the key of our epoch. It is never
     /// created anew here: once it was gone, others may have led, and only an acquisition asks.
-    private RenewOutcome move(OwnKey key, Duration ttl, Budget budget) {
+    private RenewResult move(OwnKey key, Duration ttl, TimeBudget budget) {
         return switch (session.grant(ttl, budget)) {
-            case Pulse.Unknown(String reason) -> new RenewOutcome.Unknown(reason);
-            case Pulse.Gone(String reason) -> new RenewOutcome.Unknown(reason);
-            case Pulse.Alive granted ->
+            case KeepAliveResult.Unknown(String reason) -> new RenewResult.Unknown(reason);
+            case KeepAliveResult.Gone(String reason) -> new RenewResult.Unknown(reason);
+            case KeepAliveResult.Alive granted ->
                     switch (send(unchanged(key), putLeader(), budget)) {
-                        case KvReply.Answered<TxnAnswer>(TxnAnswer answer) -> {
+                        case KvResult.Answered<TxnResult>(TxnResult answer) -> {
                             if (answer.succeeded()) {
                                 written(key.createRevision(), answer);
-                                yield new RenewOutcome.Renewed(granted.sentAt(), granted.ttl());
+                                yield new RenewResult.Renewed(granted.sentAt(), granted.ttl());
                             }
                             KeyValue found = leaderIn(answer);
                             yield observe(found, answer.header().raftTerm())
-                                    ? new RenewOutcome.Unknown("the leader key has just moved")
-                                    : new RenewOutcome.Lost(describe(found));
+                                    ? new RenewResult.Unknown("the leader key has just moved")
+                                    : new RenewResult.Lost(describe(found));
                         }
-                        case KvReply.NotApplied<TxnAnswer>(_, String reason) ->
-                                new RenewOutcome.Unknown(reason);
-                        case KvReply.Unknown<TxnAnswer>(String reason) ->
-                                new RenewOutcome.Unknown(reason);
+                        case KvResult.NotApplied<TxnResult>(_, String reason) ->
+                                new RenewResult.Unknown(reason);
+                        case KvResult.Unknown<TxnResult>(String reason) ->
+                                new RenewResult.Unknown(reason);
                     };
         };
     }
 
-    AcquireOutcome acquire(ClusterView seen, Duration ttl, Budget budget) {
+    AcquireResult acquire(ClusterView seen, Duration ttl, TimeBudget budget) {
         List<Compare> guards = new ArrayList<>();
         guards.add(new Compare.CreateRevisionIs(keys.leader, 0));
         guards.add(new Compare.ModRevisionIs(keys.history, seen.historyRevision()));
@@ -215,10 +215,10 @@ final class Leadership {
                 0);
     }
 
-    AcquireOutcome adopt(ClusterView seen, Duration ttl, Budget budget) {
+    AcquireResult adopt(ClusterView seen, Duration ttl, TimeBudget budget) {
         LeaderKey key = seen.leader();
         if (key == null || !key.name().value().equals(self.text())) {
-            return new AcquireOutcome.Refused("the leader key does not name this member");
+            return new AcquireResult.Refused("the leader key does not name this member");
         }
         List<Compare> guards =
                 List.of(
@@ -228,91 +228,92 @@ final class Leadership {
     }
 
     /// @param createRevision of the key when it exists already, zero when it is to be created.
-    private AcquireOutcome take(
+    private AcquireResult take(
             List<Compare> guards,
             List<Op> besides,
             long createRevision,
             Duration ttl,
-            Budget budget) {
+            TimeBudget budget) {
         String reason = "";
         for (int round = 0; round < ACQUISITION_ROUNDS; round++) {
-            Pulse pulse = session.keepOrGrant(ttl, budget);
-            if (!(pulse instanceof Pulse.Alive alive)) {
-                return new AcquireOutcome.Unknown(describe(pulse));
+            KeepAliveResult pulse = session.keepOrGrant(ttl, budget);
+            if (!(pulse instanceof KeepAliveResult.Alive alive)) {
+                return new AcquireResult.Unknown(describe(pulse));
             }
             List<Op> then = new ArrayList<>();
             then.add(putLeader());
             then.addAll(besides);
             switch (send(guards, then, budget)) {
-                case KvReply.Answered<TxnAnswer>(TxnAnswer answer) -> {
+                case KvResult.Answered<TxnResult>(TxnResult answer) -> {
                     return answer.succeeded()
                             ? taken(answer, createRevision, alive)
                             : notTaken(answer);
                 }
-                case KvReply.NotApplied<TxnAnswer>(var cause, String why) -> {
-                    if (cause != KvReply.Cause.LEASE_NOT_FOUND) {
-                        return new AcquireOutcome.Unknown(why);
+                case KvResult.NotApplied<TxnResult>(var cause, String why) -> {
+                    if (cause != KvResult.NotAppliedCause.LEASE_NOT_FOUND) {
+                        return new AcquireResult.Unknown(why);
                     }
                     reason = why;
                 }
-                case KvReply.Unknown<TxnAnswer>(String why) -> {
-                    return new AcquireOutcome.Unknown(why);
+                case KvResult.Unknown<TxnResult>(String why) -> {
+                    return new AcquireResult.Unknown(why);
                 }
             }
         }
-        return new AcquireOutcome.Unknown(reason);
+        return new AcquireResult.Unknown(reason);
     }
 
-    private AcquireOutcome taken(TxnAnswer answer, long createRevision, Pulse.Alive alive) {
+    private AcquireResult taken(
+            TxnResult answer, long createRevision, KeepAliveResult.Alive alive) {
         long term = answer.header().raftTerm();
         written(createRevision == 0 ? answer.header().revision() : createRevision, answer);
-        if (alive.origin() == Session.Origin.KEEPALIVE && alive.raftTerm() != term) {
-            return new AcquireOutcome.Unknown(
+        if (alive.origin() == LeaseSession.LeaseOrigin.KEEPALIVE && alive.raftTerm() != term) {
+            return new AcquireResult.Unknown(
                     "the leader key is won, but etcd changed its leader: the lease is not proven");
         }
-        return new AcquireOutcome.Acquired(alive.sentAt(), alive.ttl());
+        return new AcquireResult.Acquired(alive.sentAt(), alive.ttl());
     }
 
     /// Our transaction has just put the key on our lease.
-    private void written(long createRevision, TxnAnswer answer) {
+    private void written(long createRevision, TxnResult answer) {
         long revision = answer.header().revision();
         own = new OwnKey(createRevision, revision, session.leaseId(), answer.header().raftTerm());
         stragglers = false;
     }
 
-    private AcquireOutcome notTaken(TxnAnswer answer) {
+    private AcquireResult notTaken(TxnResult answer) {
         KeyValue key = leaderIn(answer);
         if (observe(key, answer.header().raftTerm())) {
-            return new AcquireOutcome.Unknown("an earlier attempt of ours has won the leader key");
+            return new AcquireResult.Unknown("an earlier attempt of ours has won the leader key");
         }
-        return new AcquireOutcome.Refused(
+        return new AcquireResult.Refused(
                 key == null
                         ? "history, sync, failsafe or initialize have changed since, or another member has led"
                         : describe(key));
     }
 
-    WriteOutcome release(Budget budget) {
-        if (unsettled && read(budget) instanceof Reading.NoAnswer(String reason)) {
-            return new WriteOutcome.Unknown(reason);
+    WriteResult release(TimeBudget budget) {
+        if (unsettled && read(budget) instanceof LeaderKeyReading.NoAnswer(String reason)) {
+            return new WriteResult.Unknown(reason);
         }
         OwnKey key = own;
         if (key == null) {
-            return new WriteOutcome.Refused("the leader key is not held by this process");
+            return new WriteResult.Refused("the leader key is not held by this process");
         }
         return switch (send(unchanged(key), new Op.Delete(keys.leader), budget)) {
-            case KvReply.Answered<TxnAnswer>(TxnAnswer answer) -> {
+            case KvResult.Answered<TxnResult>(TxnResult answer) -> {
                 if (answer.succeeded()) {
                     own = null;
-                    yield new WriteOutcome.Done();
+                    yield new WriteResult.Done();
                 }
                 KeyValue found = leaderIn(answer);
                 yield observe(found, answer.header().raftTerm())
-                        ? new WriteOutcome.Unknown("the leader key has just moved")
-                        : new WriteOutcome.Refused(describe(found));
+                        ? new WriteResult.Unknown("the leader key has just moved")
+                        : new WriteResult.Refused(describe(found));
             }
-            case KvReply.NotApplied<TxnAnswer>(_, String reason) ->
-                    new WriteOutcome.Unknown(reason);
-            case KvReply.Unknown<TxnAnswer>(String reason) -> new WriteOutcome.Unknown(reason);
+            case KvResult.NotApplied<TxnResult>(_, String reason) ->
+                    new WriteResult.Unknown(reason);
+            case KvResult.Unknown<TxnResult>(String reason) -> new WriteResult.Unknown(reason);
         };
     }
 
@@ -321,47 +322,49 @@ final class Leadership {
     }
 
     /// Sends one transaction on the leader key, and takes note when its end is not known.
-    private KvReply<TxnAnswer> send(List<Compare> guards, Op then, Budget budget) {
+    private KvResult<TxnResult> send(List<Compare> guards, Op then, TimeBudget budget) {
         return send(guards, List.of(then), budget);
     }
 
-    private KvReply<TxnAnswer> send(List<Compare> guards, List<Op> then, Budget budget) {
+    private KvResult<TxnResult> send(List<Compare> guards, List<Op> then, TimeBudget budget) {
         Op read = new Op.Get(new KeyRange.Key(keys.leader));
-        KvReply<TxnAnswer> reply = kv.txn(new Txn(guards, then, List.of(read)), budget.left());
-        if (reply instanceof KvReply.Unknown<TxnAnswer>) {
+        KvResult<TxnResult> response = kv.txn(new Txn(guards, then, List.of(read)), budget.left());
+        if (response instanceof KvResult.Unknown<TxnResult>) {
             unsettled = true;
             stragglers = true;
         }
-        if (reply instanceof KvReply.NotApplied<TxnAnswer>(var cause, _)
-                && cause == KvReply.Cause.LEASE_NOT_FOUND) {
+        if (response instanceof KvResult.NotApplied<TxnResult>(var cause, _)
+                && cause == KvResult.NotAppliedCause.LEASE_NOT_FOUND) {
             session.forgetLease();
         }
-        return reply;
+        return response;
     }
 
     /// What a reading of the leader key alone has shown.
-    private sealed interface Reading {
-        record Ours(OwnKey key) implements Reading {}
+    private sealed interface LeaderKeyReading {
+        record Ours(OwnKey key) implements LeaderKeyReading {}
 
-        record NotOurs(String reason) implements Reading {}
+        record NotOurs(String reason) implements LeaderKeyReading {}
 
-        record NoAnswer(String reason) implements Reading {}
+        record NoAnswer(String reason) implements LeaderKeyReading {}
     }
 
-    private Reading read(Budget budget) {
+    private LeaderKeyReading read(TimeBudget budget) {
         return switch (kv.range(new KeyRange.Key(keys.leader), budget.left())) {
-            case KvReply.Answered<RangeAnswer>(RangeAnswer answer) -> {
+            case KvResult.Answered<RangeResult>(RangeResult answer) -> {
                 KeyValue key = answer.kvs().isEmpty() ? null : answer.kvs().getFirst();
                 yield observe(key, answer.header().raftTerm()) && own != null
-                        ? new Reading.Ours(own)
-                        : new Reading.NotOurs(describe(key));
+                        ? new LeaderKeyReading.Ours(own)
+                        : new LeaderKeyReading.NotOurs(describe(key));
             }
-            case KvReply.NotApplied<RangeAnswer>(_, String reason) -> new Reading.NoAnswer(reason);
-            case KvReply.Unknown<RangeAnswer>(String reason) -> new Reading.NoAnswer(reason);
+            case KvResult.NotApplied<RangeResult>(_, String reason) ->
+                    new LeaderKeyReading.NoAnswer(reason);
+            case KvResult.Unknown<RangeResult>(String reason) ->
+                    new LeaderKeyReading.NoAnswer(reason);
         };
     }
 
-    private static @Nullable KeyValue leaderIn(TxnAnswer answer) {
+    private static @Nullable KeyValue leaderIn(TxnResult answer) {
         return answer.responses().getFirst() instanceof Txn.Response.Got(List<KeyValue> kvs)
                         && !kvs.isEmpty()
                 ? kvs.getFirst()
@@ -377,11 +380,11 @@ final class Leadership {
                 : "the leader is " + key.value().text();
     }
 
-    private static String describe(Pulse pulse) {
+    private static String describe(KeepAliveResult pulse) {
         return switch (pulse) {
-            case Pulse.Gone(String reason) -> reason;
-            case Pulse.Unknown(String reason) -> reason;
-            case Pulse.Alive _ -> "the lease is alive";
+            case KeepAliveResult.Gone(String reason) -> reason;
+            case KeepAliveResult.Unknown(String reason) -> reason;
+            case KeepAliveResult.Alive _ -> "the lease is alive";
         };
     }
 }

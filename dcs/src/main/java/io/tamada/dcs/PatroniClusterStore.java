@@ -21,8 +21,8 @@ import io.tamada.dcs.codec.Warnings;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
 import java.time.Duration;
@@ -40,19 +40,19 @@ import org.slf4j.LoggerFactory;
 /// Keeps no thread and no clock of its own. Called by one thread.
 public class PatroniClusterStore implements ClusterStore {
 
-    private static final WriteOutcome NOT_LEADER =
-            new WriteOutcome.Refused("the leader key is not held by this process");
+    private static final WriteResult NOT_LEADER =
+            new WriteResult.Refused("the leader key is not held by this process");
 
     private final EtcdKv kv;
     private final TimeSource clock;
     private final ClusterKeys keys;
     private final Bytes memberKey;
     private final ClusterViewCodec codec;
-    private final Session session;
+    private final LeaseSession session;
     private final Leadership leadership;
     private final GuardedWrites writes;
     private final InitializationClaim claim;
-    private final RebuildTurn rebuild;
+    private final RebuildLock rebuild;
 
     /// Our member key as it was last read or written; null when it was absent or is not known.
     private @Nullable Published memberShown;
@@ -86,24 +86,24 @@ public class PatroniClusterStore implements ClusterStore {
         keys = new ClusterKeys(namespace, scope);
         memberKey = keys.member(self);
         codec = new ClusterViewCodec(warnings);
-        session = new Session(kv, clock);
+        session = new LeaseSession(kv, clock);
         leadership = new Leadership(kv, keys, session, self);
         writes = new GuardedWrites(kv, session);
         claim = new InitializationClaim(writes, keys, session, leadership);
-        rebuild = new RebuildTurn(writes, keys, session, self);
+        rebuild = new RebuildLock(writes, keys, session, self);
     }
 
     @Override
-    public ReadOutcome read(Duration timeout) {
+    public ReadResult read(Duration timeout) {
         return switch (kv.range(keys.all(), timeout)) {
-            case KvReply.Answered<RangeAnswer>(RangeAnswer answer) -> view(answer);
-            case KvReply.NotApplied<RangeAnswer>(_, String reason) ->
-                    new ReadOutcome.Unreachable(reason);
-            case KvReply.Unknown<RangeAnswer>(String reason) -> new ReadOutcome.Unreachable(reason);
+            case KvResult.Answered<RangeResult>(RangeResult answer) -> view(answer);
+            case KvResult.NotApplied<RangeResult>(_, String reason) ->
+                    new ReadResult.Unreachable(reason);
+            case KvResult.Unknown<RangeResult>(String reason) -> new ReadResult.Unreachable(reason);
         };
     }
 
-    private ReadOutcome view(RangeAnswer answer) {
+    private ReadResult view(RangeResult answer) {
         Map<String, KeyValue> byName = new HashMap<>();
         for (KeyValue key : answer.kvs()) {
             byName.put(keys.nameOf(key.key()), key);
@@ -115,124 +115,126 @@ public class PatroniClusterStore implements ClusterStore {
         rebuild.observe(byName.get("tamada/rebuild"));
         leadership.observeTimeline(byName.get("timeline"));
         ClusterView view = codec.decode(answer.header().revision(), byName);
-        return new ReadOutcome.View(
+        return new ReadResult.View(
                 view,
                 leadership.observe(byName.get("leader"), answer.header().raftTerm()),
                 claim.observe(byName.get("initialize")));
     }
 
     @Override
-    public WriteOutcome keepSession(Duration ttl, Duration timeout) {
-        Budget budget = Budget.of(clock, timeout);
+    public WriteResult keepSession(Duration ttl, Duration timeout) {
+        TimeBudget budget = TimeBudget.of(clock, timeout);
         return switch (session.keepOrGrant(ttl, budget)) {
-            case Session.Pulse.Alive _ -> {
-                WriteOutcome followed = claim.follow(budget);
-                WriteOutcome turn = rebuild.follow(budget);
-                yield turn instanceof WriteOutcome.Unknown ? turn : followed;
+            case LeaseSession.KeepAliveResult.Alive _ -> {
+                WriteResult followed = claim.follow(budget);
+                WriteResult turn = rebuild.follow(budget);
+                yield turn instanceof WriteResult.Unknown ? turn : followed;
             }
-            case Session.Pulse.Gone(String reason) -> new WriteOutcome.Unknown(reason);
-            case Session.Pulse.Unknown(String reason) -> new WriteOutcome.Unknown(reason);
+            case LeaseSession.KeepAliveResult.Gone(String reason) ->
+                    new WriteResult.Unknown(reason);
+            case LeaseSession.KeepAliveResult.Unknown(String reason) ->
+                    new WriteResult.Unknown(reason);
         };
     }
 
     @Override
-    public RenewOutcome renewLeadership(Duration ttl, Duration timeout) {
-        return leadership.renew(ttl, Budget.of(clock, timeout));
+    public RenewResult renewLeadership(Duration ttl, Duration timeout) {
+        return leadership.renew(ttl, TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public AcquireOutcome acquireLeadership(ClusterView seen, Duration ttl, Duration timeout) {
-        return leadership.acquire(seen, ttl, Budget.of(clock, timeout));
+    public AcquireResult acquireLeadership(ClusterView seen, Duration ttl, Duration timeout) {
+        return leadership.acquire(seen, ttl, TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public AcquireOutcome adoptLeadership(ClusterView seen, Duration ttl, Duration timeout) {
-        return leadership.adopt(seen, ttl, Budget.of(clock, timeout));
+    public AcquireResult adoptLeadership(ClusterView seen, Duration ttl, Duration timeout) {
+        return leadership.adopt(seen, ttl, TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome releaseLeadership(Duration timeout) {
-        return leadership.release(Budget.of(clock, timeout));
+    public WriteResult releaseLeadership(Duration timeout) {
+        return leadership.release(TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome publishMember(Member member, Duration timeout) {
+    public WriteResult publishMember(Member member, Duration timeout) {
         long lease = session.leaseId();
         if (lease == 0) {
             return GuardedWrites.NO_SESSION;
         }
         Published wanted = new Published(MemberCodec.encode(member), lease);
         if (wanted.equals(memberShown)) {
-            return new WriteOutcome.Done();
+            return new WriteResult.Done();
         }
         memberShown = null;
         return writes.send(
                 List.of(),
                 new Op.Put(memberKey, wanted.value(), lease),
                 "the member key was not written",
-                Budget.of(clock, timeout),
+                TimeBudget.of(clock, timeout),
                 _ -> memberShown = wanted);
     }
 
     @Override
-    public WriteOutcome claimInitialization(Duration timeout) {
-        return claim.claim(Budget.of(clock, timeout));
+    public WriteResult claimInitialization(Duration timeout) {
+        return claim.claim(TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome completeInitialization(SystemIdentifier system, Duration timeout) {
-        return claim.complete(system, Budget.of(clock, timeout));
+    public WriteResult completeInitialization(SystemIdentifier system, Duration timeout) {
+        return claim.complete(system, TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome abandonInitialization(Duration timeout) {
-        return claim.abandon(Budget.of(clock, timeout));
+    public WriteResult abandonInitialization(Duration timeout) {
+        return claim.abandon(TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome claimRebuild(Duration timeout) {
-        return rebuild.claim(Budget.of(clock, timeout));
+    public WriteResult claimRebuild(Duration timeout) {
+        return rebuild.claim(TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome releaseRebuild(Duration timeout) {
-        return rebuild.release(Budget.of(clock, timeout));
+    public WriteResult releaseRebuild(Duration timeout) {
+        return rebuild.release(TimeBudget.of(clock, timeout));
     }
 
     @Override
-    public WriteOutcome createConfig(String json, Duration timeout) {
+    public WriteResult createConfig(String json, Duration timeout) {
         return writes.send(
                 List.of(new Compare.CreateRevisionIs(keys.config, 0)),
                 new Op.Put(keys.config, Bytes.utf8(json), 0),
                 "the config key exists",
-                Budget.of(clock, timeout),
+                TimeBudget.of(clock, timeout),
                 _ -> {});
     }
 
     @Override
-    public WriteOutcome endPause(PauseNote note, Duration timeout) {
+    public WriteResult endPause(PauseNote note, Duration timeout) {
         String now = clock.wallTime();
         long at = now == null ? 0 : OffsetDateTime.parse(now).toInstant().toEpochMilli();
-        return new ConfigKeeping(kv, keys, () -> clock.now().nanos()).endPause(note, at, timeout);
+        return new ConfigWriter(kv, keys, () -> clock.now().nanos()).endPause(note, at, timeout);
     }
 
     @Override
-    public WriteOutcome writeStatus(ClusterStatus status, Duration timeout) {
+    public WriteResult writeStatus(ClusterStatus status, Duration timeout) {
         Bytes value = StatusCodec.encode(status);
         if (leadership.isHeld() && value.equals(statusShown)) {
-            return new WriteOutcome.Done();
+            return new WriteResult.Done();
         }
         statusShown = null;
         return asLeader(keys.status, value, timeout, () -> statusShown = value);
     }
 
     @Override
-    public WriteOutcome writeHistory(TimelineHistory history, Duration timeout) {
+    public WriteResult writeHistory(TimelineHistory history, Duration timeout) {
         return asLeader(keys.history, HistoryCodec.encode(history), timeout, () -> {});
     }
 
     @Override
-    public WriteOutcome writeSync(SyncState wanted, long seenRevision, Duration timeout) {
+    public WriteResult writeSync(SyncState wanted, long seenRevision, Duration timeout) {
         if (!leadership.isHeld()) {
             return NOT_LEADER;
         }
@@ -247,12 +249,12 @@ public class PatroniClusterStore implements ClusterStore {
                 guards,
                 write,
                 "the sync key has changed, or the leader key is not ours any more",
-                Budget.of(clock, timeout),
+                TimeBudget.of(clock, timeout),
                 _ -> {});
     }
 
     @Override
-    public WriteOutcome clearFailover(long seenRevision, Duration timeout) {
+    public WriteResult clearFailover(long seenRevision, Duration timeout) {
         if (!leadership.isHeld()) {
             return NOT_LEADER;
         }
@@ -261,12 +263,12 @@ public class PatroniClusterStore implements ClusterStore {
                         leadership.guard(), new Compare.ModRevisionIs(keys.failover, seenRevision)),
                 new Op.Put(keys.failover, RequestCodec.NOTHING, 0),
                 "the failover key has changed, or the leader key is not ours any more",
-                Budget.of(clock, timeout),
+                TimeBudget.of(clock, timeout),
                 _ -> {});
     }
 
     @Override
-    public WriteOutcome writeFailsafe(
+    public WriteResult writeFailsafe(
             SortedMap<String, String> urls, long seenRevision, Duration timeout) {
         if (!leadership.isHeld()) {
             return NOT_LEADER;
@@ -276,16 +278,16 @@ public class PatroniClusterStore implements ClusterStore {
                         leadership.guard(), new Compare.ModRevisionIs(keys.failsafe, seenRevision)),
                 new Op.Put(keys.failsafe, RequestCodec.encodeFailsafe(urls), 0),
                 "the failsafe key has changed, or the leader key is not ours any more",
-                Budget.of(clock, timeout),
+                TimeBudget.of(clock, timeout),
                 _ -> {});
     }
 
     @Override
-    public WriteOutcome claimTimeline(Timeline timeline, Duration timeout) {
+    public WriteResult claimTimeline(Timeline timeline, Duration timeout) {
         return asLeader(keys.timeline, Bytes.utf8(timeline.toString()), timeout, () -> {});
     }
 
-    private WriteOutcome asLeader(Bytes key, Bytes value, Duration timeout, Runnable done) {
+    private WriteResult asLeader(Bytes key, Bytes value, Duration timeout, Runnable done) {
         if (!leadership.isHeld()) {
             return NOT_LEADER;
         }
@@ -293,7 +295,7 @@ public class PatroniClusterStore implements ClusterStore {
                 leadership.guard(),
                 new Op.Put(key, value, 0),
                 "the leader key is not ours any more",
-                Budget.of(clock, timeout),
+                TimeBudget.of(clock, timeout),
                 _ -> done.run());
     }
 }

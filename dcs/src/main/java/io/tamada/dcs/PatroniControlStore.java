@@ -3,7 +3,7 @@ package io.tamada.dcs;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.codec.ClusterViewCodec;
 import io.tamada.dcs.codec.ConfigHistory;
@@ -12,10 +12,10 @@ import io.tamada.dcs.codec.RequestCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -32,35 +32,37 @@ import org.jspecify.annotations.Nullable;
 public final class PatroniControlStore implements ControlStore {
 
     /// etcd's usual limit for one transaction is 128.
-    private static final int MOST_KEYS = 100;
+    private static final int MAX_KEYS = 100;
 
     private final EtcdKv kv;
     private final ClusterKeys keys;
-    private final ConfigKeeping configuration;
+    private final ConfigWriter configuration;
     private final ClusterViewCodec codec = new ClusterViewCodec(_ -> {});
 
     public PatroniControlStore(EtcdKv kv, String namespace, String scope) {
         this.kv = kv;
         this.keys = new ClusterKeys(namespace, scope);
-        this.configuration = new ConfigKeeping(kv, keys, System::nanoTime);
+        this.configuration = new ConfigWriter(kv, keys, System::nanoTime);
     }
 
     @Override
-    public synchronized Sight read(Duration timeout) {
+    public synchronized ClusterReadResult read(Duration timeout) {
         return switch (kv.range(keys.all(), timeout)) {
-            case KvReply.Answered<RangeAnswer>(RangeAnswer answer) -> seen(answer);
-            case KvReply.NotApplied<RangeAnswer>(_, String reason) -> new Sight.Unreachable(reason);
-            case KvReply.Unknown<RangeAnswer>(String reason) -> new Sight.Unreachable(reason);
+            case KvResult.Answered<RangeResult>(RangeResult answer) -> seen(answer);
+            case KvResult.NotApplied<RangeResult>(_, String reason) ->
+                    new ClusterReadResult.Unreachable(reason);
+            case KvResult.Unknown<RangeResult>(String reason) ->
+                    new ClusterReadResult.Unreachable(reason);
         };
     }
 
-    private Sight seen(RangeAnswer answer) {
+    private ClusterReadResult seen(RangeResult answer) {
         Map<String, KeyValue> byName = new HashMap<>();
         for (KeyValue key : answer.kvs()) {
             byName.put(keys.nameOf(key.key()), key);
         }
         KeyValue config = byName.get("config");
-        return new Sight.Seen(
+        return new ClusterReadResult.Seen(
                 codec.decode(answer.header().revision(), byName),
                 config == null
                         ? null
@@ -68,11 +70,11 @@ public final class PatroniControlStore implements ControlStore {
     }
 
     @Override
-    public synchronized WriteOutcome request(
+    public synchronized WriteResult request(
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
-            FailoverRequest.Options options,
+            FailoverRequest.FailoverOptions options,
             Duration timeout) {
         return write(
                 List.of(),
@@ -84,7 +86,7 @@ public final class PatroniControlStore implements ControlStore {
     }
 
     @Override
-    public synchronized WriteOutcome clearRequest(long seenRevision, Duration timeout) {
+    public synchronized WriteResult clearRequest(long seenRevision, Duration timeout) {
         return write(
                 List.of(new Compare.ModRevisionIs(keys.failover, seenRevision)),
                 new Op.Put(keys.failover, RequestCodec.NOTHING, 0),
@@ -92,13 +94,13 @@ public final class PatroniControlStore implements ControlStore {
     }
 
     @Override
-    public synchronized WriteOutcome replaceConfig(
+    public synchronized WriteResult replaceConfig(
             String json, long seenRevision, Author author, Duration timeout) {
         return configuration.write(json, seenRevision, author, timeout);
     }
 
     @Override
-    public synchronized WriteOutcome putConfig(String json, Author author, Duration timeout) {
+    public synchronized WriteResult putConfig(String json, Author author, Duration timeout) {
         return configuration.write(json, null, author, timeout);
     }
 
@@ -115,58 +117,58 @@ public final class PatroniControlStore implements ControlStore {
     }
 
     /// Removes all keys of the cluster, in as many transactions as etcd requires.
-    public synchronized WriteOutcome removeCluster(Duration timeout) {
+    public synchronized WriteResult removeCluster(Duration timeout) {
         List<KeyValue> all =
                 switch (kv.range(keys.all(), timeout)) {
-                    case KvReply.Answered<RangeAnswer>(RangeAnswer answer) -> answer.kvs();
-                    case KvReply.NotApplied<RangeAnswer> _ -> null;
-                    case KvReply.Unknown<RangeAnswer> _ -> null;
+                    case KvResult.Answered<RangeResult>(RangeResult answer) -> answer.kvs();
+                    case KvResult.NotApplied<RangeResult> _ -> null;
+                    case KvResult.Unknown<RangeResult> _ -> null;
                 };
         if (all == null) {
-            return new WriteOutcome.Unknown("etcd does not answer");
+            return new WriteResult.Unknown("etcd does not answer");
         }
         // An etcd user who may not access the keys outside the prefix has never written them.
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);
-        WriteOutcome outcome = delete(all, timeout);
-        if (outcome instanceof WriteOutcome.Done
+        WriteResult result = delete(all, timeout);
+        if (result instanceof WriteResult.Done
                 && kv.range(new KeyRange.Prefix(keys.operationRecords), timeout)
-                        instanceof KvReply.Answered<RangeAnswer>(RangeAnswer records)) {
+                        instanceof KvResult.Answered<RangeResult>(RangeResult records)) {
             return delete(records.kvs(), timeout);
         }
-        return outcome;
+        return result;
     }
 
-    private WriteOutcome delete(List<KeyValue> all, Duration timeout) {
-        WriteOutcome outcome = new WriteOutcome.Done();
-        for (int i = 0; i < all.size() && outcome instanceof WriteOutcome.Done; i += MOST_KEYS) {
+    private WriteResult delete(List<KeyValue> all, Duration timeout) {
+        WriteResult result = new WriteResult.Done();
+        for (int i = 0; i < all.size() && result instanceof WriteResult.Done; i += MAX_KEYS) {
             List<Op> deletes = new ArrayList<>();
-            for (KeyValue key : all.subList(i, Math.min(all.size(), i + MOST_KEYS))) {
+            for (KeyValue key : all.subList(i, Math.min(all.size(), i + MAX_KEYS))) {
                 deletes.add(new Op.Delete(key.key()));
             }
-            outcome = write(List.of(), deletes, timeout);
+            result = write(List.of(), deletes, timeout);
         }
-        return outcome;
+        return result;
     }
 
     /// The cluster's events as they are stored.
     ///
     /// @param revision modification revision of the key; zero when it is absent.
-    public record Events(String json, long revision) {}
+    public record StoredEvents(String json, long revision) {}
 
     /// Null when the store does not answer.
-    public synchronized @Nullable Events events(Duration timeout) {
+    public synchronized @Nullable StoredEvents events(Duration timeout) {
         if (!(kv.range(new KeyRange.Key(keys.events), timeout)
-                instanceof KvReply.Answered<RangeAnswer>(RangeAnswer answer))) {
+                instanceof KvResult.Answered<RangeResult>(RangeResult answer))) {
             return null;
         }
         return answer.kvs().stream()
-                .map(key -> new Events(key.value().text(), key.modRevision()))
+                .map(key -> new StoredEvents(key.value().text(), key.modRevision()))
                 .findFirst()
-                .orElse(new Events("", 0));
+                .orElse(new StoredEvents("", 0));
     }
 
     /// Writes them if the key still has their revision.
-    public synchronized WriteOutcome replaceEvents(Events next, Duration timeout) {
+    public synchronized WriteResult replaceEvents(StoredEvents next, Duration timeout) {
         return write(
                 List.of(new Compare.ModRevisionIs(keys.events, next.revision())),
                 List.of(
@@ -178,26 +180,26 @@ public final class PatroniControlStore implements ControlStore {
     /// Who has led, the newest last.
     ///
     /// @param revision modification revision of the key; zero when it is absent.
-    public record Terms(List<LeaderTerm> all, long revision) {}
+    public record StoredTerms(List<LeaderTerm> all, long revision) {}
 
     /// Reads the terms, linearizably; null when the store does not answer.
-    public synchronized @Nullable Terms leaderTerms(Duration timeout) {
+    public synchronized @Nullable StoredTerms leaderTerms(Duration timeout) {
         if (!(kv.range(new KeyRange.Key(keys.leaders), timeout)
-                instanceof KvReply.Answered<RangeAnswer>(RangeAnswer answer))) {
+                instanceof KvResult.Answered<RangeResult>(RangeResult answer))) {
             return null;
         }
         if (answer.kvs().isEmpty()) {
-            return new Terms(List.of(), 0);
+            return new StoredTerms(List.of(), 0);
         }
         KeyValue key = answer.kvs().getFirst();
-        return new Terms(LeaderTermsCodec.decode(key.value()), key.modRevision());
+        return new StoredTerms(LeaderTermsCodec.decode(key.value()), key.modRevision());
     }
 
     /// Writes the terms if the key still has the modification revision that was seen, and, for a
     /// term that begins or goes on, if the leader key still is the one of that epoch.
     ///
     /// @param epoch zero for the end of a term: whoever has led may say why it does no more.
-    public synchronized WriteOutcome writeLeaderTerms(
+    public synchronized WriteResult writeLeaderTerms(
             List<LeaderTerm> terms, long seenRevision, long epoch, Duration timeout) {
         List<Compare> guards = new ArrayList<>();
         guards.add(new Compare.ModRevisionIs(keys.leaders, seenRevision));
@@ -207,19 +209,19 @@ public final class PatroniControlStore implements ControlStore {
         return write(guards, new Op.Put(keys.leaders, LeaderTermsCodec.encode(terms), 0), timeout);
     }
 
-    private WriteOutcome write(List<Compare> guards, Op op, Duration timeout) {
+    private WriteResult write(List<Compare> guards, Op op, Duration timeout) {
         return write(guards, List.of(op), timeout);
     }
 
-    private WriteOutcome write(List<Compare> guards, List<Op> ops, Duration timeout) {
+    private WriteResult write(List<Compare> guards, List<Op> ops, Duration timeout) {
         return switch (kv.txn(new Txn(guards, ops, List.of()), timeout)) {
-            case KvReply.Answered<TxnAnswer>(TxnAnswer answer) ->
+            case KvResult.Answered<TxnResult>(TxnResult answer) ->
                     answer.succeeded()
-                            ? new WriteOutcome.Done()
-                            : new WriteOutcome.Refused("the key has changed since it was read");
-            case KvReply.NotApplied<TxnAnswer>(_, String reason) ->
-                    new WriteOutcome.Unknown(reason);
-            case KvReply.Unknown<TxnAnswer>(String reason) -> new WriteOutcome.Unknown(reason);
+                            ? new WriteResult.Done()
+                            : new WriteResult.Refused("the key has changed since it was read");
+            case KvResult.NotApplied<TxnResult>(_, String reason) ->
+                    new WriteResult.Unknown(reason);
+            case KvResult.Unknown<TxnResult>(String reason) -> new WriteResult.Unknown(reason);
         };
     }
 }

@@ -12,13 +12,13 @@ class ClusterKeysTest {
 
     private final ClusterKeys keys = new ClusterKeys("service", "shop");
 
-    private Duration patience(String key, @Nullable String value) {
-        return keys.patience(
+    private Duration timeout(String key, @Nullable String value) {
+        return keys.wakeDelay(
                 Bytes.utf8("/service/shop/" + key), value == null ? null : Bytes.utf8(value));
     }
 
-    private Duration patience(String state, String role, String replication) {
-        return patience(
+    private Duration timeout(String state, String role, String replication) {
+        return timeout(
                 "members/b",
                 """
                 {"conn_url": "postgres://b/postgres", "api_url": "http://b/patroni",
@@ -28,11 +28,11 @@ class ClusterKeysTest {
 
     @Test
     void whatOthersWaitForIsHeardAtOnce() {
-        assertThat(patience("leader", "b")).isZero();
-        assertThat(patience("failover", "{}")).isZero();
-        assertThat(patience("members/b", null)).isZero();
-        assertThat(patience("running", "master", "")).isZero();
-        assertThat(patience("running", "replica", "streaming")).isZero();
+        assertThat(timeout("leader", "b")).isZero();
+        assertThat(timeout("failover", "{}")).isZero();
+        assertThat(timeout("members/b", null)).isZero();
+        assertThat(timeout("running", "master", "")).isZero();
+        assertThat(timeout("running", "replica", "streaming")).isZero();
     }
 
     @Test
@@ -46,11 +46,11 @@ class ClusterKeysTest {
 
     @Test
     void aMemberThatServesNobodyWaitsLongerThanARace() {
-        Duration race = patience("leader", null);
+        Duration race = timeout("leader", null);
 
         assertThat(race).isPositive();
-        assertThat(patience("stopped", "replica", "")).isGreaterThan(race);
-        assertThat(patience("running", "replica", "in archive recovery")).isGreaterThan(race);
-        assertThat(patience("members/b", "no JSON")).isGreaterThan(race);
+        assertThat(timeout("stopped", "replica", "")).isGreaterThan(race);
+        assertThat(timeout("running", "replica", "in archive recovery")).isGreaterThan(race);
+        assertThat(timeout("members/b", "no JSON")).isGreaterThan(race);
     }
 }

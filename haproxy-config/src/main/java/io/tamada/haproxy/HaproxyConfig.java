@@ -76,7 +76,7 @@ public final class HaproxyConfig {
                         settings.listen().statisticsPort(),
                         settings.maxConnections(),
                         settings.runtimeSocket(),
-                        text(settings.oldWorkerLife()));
+                        text(settings.oldWorkerTimeout()));
     }
 
     private static String defaults(CheckTiming timing) {
@@ -110,7 +110,7 @@ public final class HaproxyConfig {
                 .formatted(text(timing.answer()));
     }
 
-    private static String frontends(ProxySettings.Listen listen) {
+    private static String frontends(ProxySettings.ProxyListen listen) {
         return """
         frontend read_write
             bind %1$s:%2$d
@@ -190,7 +190,7 @@ public final class HaproxyConfig {
                 .append(settings.check().method())
                 .append(" uri ")
                 .append(backend.checkPath());
-        RestCheck.Credentials credentials = settings.check().credentials();
+        RestCheck.CheckCredentials credentials = settings.check().credentials();
         if (credentials != null) {
             out.append(" hdr Authorization \"").append(credentials.basic()).append('"');
         }
@@ -280,7 +280,7 @@ public final class HaproxyConfig {
         return out.isEmpty() ? "" : "    # Free slots, for members to come.\n" + out;
     }
 
-    private static String statistics(ProxySettings.Listen listen) {
+    private static String statistics(ProxySettings.ProxyListen listen) {
         return """
         frontend statistics
             bind %s:%d

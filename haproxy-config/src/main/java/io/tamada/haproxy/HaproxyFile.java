@@ -22,19 +22,19 @@ public final class HaproxyFile {
                             .formatted(ProxySlots.SERVER_PREFIX));
 
     /// Either a line that is kept, or the place of a backend's servers.
-    private record Part(String line, @Nullable ProxyBackend serversOf) {}
+    private record Segment(String line, @Nullable ProxyBackend serversOf) {}
 
-    private final List<Part> parts;
+    private final List<Segment> parts;
     private final int capacity;
 
-    private HaproxyFile(List<Part> parts, int capacity) {
+    private HaproxyFile(List<Segment> parts, int capacity) {
         this.parts = parts;
         this.capacity = capacity;
     }
 
     /// @throws IllegalArgumentException if the text lacks the generated backends.
     public static HaproxyFile parse(String text) {
-        List<Part> parts = new ArrayList<>();
+        List<Segment> parts = new ArrayList<>();
         Set<ProxyBackend> found = EnumSet.noneOf(ProxyBackend.class);
         ProxyBackend backend = null;
         int capacity = 0;
@@ -48,7 +48,7 @@ public final class HaproxyFile {
             }
             Matcher slot = SLOT_LINE.matcher(line);
             if (backend == null || !slot.matches()) {
-                parts.add(new Part(line, null));
+                parts.add(new Segment(line, null));
                 continue;
             }
             capacity = Math.max(capacity, Integer.parseInt(slot.group(1)));
@@ -57,7 +57,7 @@ public final class HaproxyFile {
                 parts.removeLast();
             }
             if (found.add(backend)) {
-                parts.add(new Part("", backend));
+                parts.add(new Segment("", backend));
             }
         }
         if (!found.contains(ProxyBackend.PRIMARY)) {
@@ -74,7 +74,7 @@ public final class HaproxyFile {
     /// The text of the file with these members. The number of slots never shrinks.
     public String withMembers(ProxySlots slots) {
         var text = new StringBuilder();
-        for (Part part : parts) {
+        for (Segment part : parts) {
             ProxyBackend backend = part.serversOf();
             text.append(
                     backend == null

@@ -19,7 +19,7 @@ import java.util.List;
 public final class HaproxyRuntime {
 
     /// Far above the state of a thousand servers; a peer that says more is not HAProxy.
-    private static final int LONGEST_ANSWER_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
     /// Makes HAProxy put `[n]: ` before what it says, n as in syslog: 3 is an error.
     private static final String WITH_SEVERITY = "set severity-output number; ";
@@ -53,14 +53,15 @@ public final class HaproxyRuntime {
     }
 
     /// Sends one command and returns what HAProxy says to it.
-    public RuntimeAnswer send(String command) {
+    public RuntimeResponse send(String command) {
         try {
-            String text = ask(WITH_SEVERITY + command).strip();
+            String text = exchange(WITH_SEVERITY + command).strip();
             return text.startsWith(ERROR_MARK) || text.startsWith(UNKNOWN_COMMAND)
-                    ? new RuntimeAnswer.Failed(command + ": " + text.lines().findFirst().orElse(""))
-                    : new RuntimeAnswer.Text(text);
+                    ? new RuntimeResponse.Failed(
+                            command + ": " + text.lines().findFirst().orElse(""))
+                    : new RuntimeResponse.Text(text);
         } catch (IOException failed) {
-            return new RuntimeAnswer.Failed(command + ": " + reason(failed));
+            return new RuntimeResponse.Failed(command + ": " + reason(failed));
         }
     }
 
@@ -69,12 +70,12 @@ public final class HaproxyRuntime {
     /// @throws IOException when HAProxy cannot be asked
     /// @throws IllegalArgumentException when its answer cannot be read
     public List<ServerState> servers() throws IOException {
-        return ServerState.parse(ask("show servers state"));
+        return ServerState.parse(exchange("show servers state"));
     }
 
     private Reconciliation run(List<String> commands, ProxySlots after, List<ProxyMember> wanted) {
         for (String command : commands) {
-            if (send(command) instanceof RuntimeAnswer.Failed(var reason)) {
+            if (send(command) instanceof RuntimeResponse.Failed(var reason)) {
                 return new Reconciliation.Failed(reason);
             }
         }
@@ -92,7 +93,7 @@ public final class HaproxyRuntime {
         return new Reconciliation.Done(after, commands.size());
     }
 
-    private String ask(String command) throws IOException {
+    private String exchange(String command) throws IOException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try (var selector = Selector.open();
                 var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -122,8 +123,8 @@ public final class HaproxyRuntime {
             }
             answer.write(buffer.array(), 0, buffer.position());
             buffer.clear();
-            if (answer.size() > LONGEST_ANSWER_BYTES) {
-                throw new IOException("the answer exceeds " + LONGEST_ANSWER_BYTES + " bytes");
+            if (answer.size() > MAX_RESPONSE_BYTES) {
+                throw new IOException("the answer exceeds " + MAX_RESPONSE_BYTES + " bytes");
             }
         }
     }

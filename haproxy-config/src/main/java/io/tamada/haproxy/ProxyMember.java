@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 public record ProxyMember(
         String name, String host, int postgresPort, int restPort, int poolerPort) {
 
-    public static final int USUAL_POOLER_PORT = 6432;
+    public static final int DEFAULT_POOLER_PORT = 6432;
 
-    private static final int HIGHEST_PORT = 65_535;
-    private static final int HIGHEST_OCTET = 255;
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_OCTET = 255;
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:-]+");
     private static final Pattern IPV4 =
             Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
@@ -35,7 +35,7 @@ public record ProxyMember(
     }
 
     public ProxyMember(String name, String host, int postgresPort, int restPort) {
-        this(name, host, postgresPort, restPort, USUAL_POOLER_PORT);
+        this(name, host, postgresPort, restPort, DEFAULT_POOLER_PORT);
     }
 
     /// The same member under another host name or address.
@@ -62,7 +62,7 @@ public record ProxyMember(
             return false;
         }
         for (int group = 1; group <= octets.groupCount(); group++) {
-            if (Integer.parseInt(octets.group(group)) > HIGHEST_OCTET) {
+            if (Integer.parseInt(octets.group(group)) > MAX_OCTET) {
                 return false;
             }
         }
@@ -75,10 +75,10 @@ public record ProxyMember(
     }
 
     private static void requirePort(String name, String which, int port) {
-        if (port < 1 || port > HIGHEST_PORT) {
+        if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(
                     "member %s: %s port %d is not between 1 and %d"
-                            .formatted(name, which, port, HIGHEST_PORT));
+                            .formatted(name, which, port, MAX_PORT));
         }
     }
 }

@@ -51,7 +51,7 @@ public sealed interface ProxyPlan {
                 ProxyMember member = after.taken().get(server.slot());
                 if (member == null) {
                     vacate(server, commands);
-                } else if (!server.leadsTo(member)) {
+                } else if (!server.routesTo(member)) {
                     if (!member.hasLiteralAddress()) {
                         return new ReloadNeeded(
                                 "member %s: the runtime socket takes addresses only, and %s is a name"
@@ -60,7 +60,7 @@ public sealed interface ProxyPlan {
                     }
                     vacate(server, commands);
                     occupy(server, member, commands);
-                } else if (server.admission() != ServerState.Admission.READY) {
+                } else if (server.admission() != ServerState.AdminState.READY) {
                     admit(server, commands);
                 }
             }
@@ -71,7 +71,7 @@ public sealed interface ProxyPlan {
     /// Ends the sessions too: nobody would end them later, as a server in maintenance is not
     /// checked.
     private static void vacate(ServerState server, List<String> commands) {
-        if (server.admission() != ServerState.Admission.MAINTENANCE) {
+        if (server.admission() != ServerState.AdminState.MAINTENANCE) {
             commands.add("set server " + server.server() + " state maint");
             commands.add("shutdown sessions server " + server.server());
         }
@@ -101,12 +101,12 @@ public sealed interface ProxyPlan {
         for (ServerState server : live) {
             capacity = Math.max(capacity, server.slot());
             boolean unclaimed = !taken.containsKey(server.slot());
-            if (unclaimed && server.admission() != ServerState.Admission.MAINTENANCE) {
+            if (unclaimed && server.admission() != ServerState.AdminState.MAINTENANCE) {
                 for (ProxyMember member : wanted) {
                     boolean unplaced =
                             taken.values().stream()
                                     .noneMatch(other -> other.name().equals(member.name()));
-                    if (unplaced && server.leadsTo(member)) {
+                    if (unplaced && server.routesTo(member)) {
                         taken.put(server.slot(), member);
                         break;
                     }

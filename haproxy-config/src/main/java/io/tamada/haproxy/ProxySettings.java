@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 /// @param slots servers in each backend; members beyond the first ones fill the free slots
 ///     through the runtime socket, without a reload
 /// @param runtimeSocket path of the Unix socket for changes at run time
-/// @param oldWorkerLife how long a worker may outlive a reload; it checks no health in that time,
-///     so a session to a primary that freezes then hangs until the worker is ended
+/// @param oldWorkerTimeout how long a worker may outlive a reload; it checks no health in that
+///     time, so a session to a primary that freezes then hangs until the worker is ended
 /// @param maxConnections clients at one time, both ports together
 /// @param lookedUp host names that are looked up again and again, with the name servers of
 ///     `/etc/resolv.conf`; all others once, when HAProxy starts
@@ -20,13 +20,13 @@ import java.util.stream.IntStream;
 ///     none
 @RecordBuilder
 public record ProxySettings(
-        Listen listen,
+        ProxyListen listen,
         RestCheck check,
         CheckTiming timing,
         ReadBalance reads,
         int slots,
         Path runtimeSocket,
-        Duration oldWorkerLife,
+        Duration oldWorkerTimeout,
         int maxConnections,
         Set<String> lookedUp,
         int pooledPort)
@@ -34,33 +34,33 @@ public record ProxySettings(
 
     /// The longest path that the kernel takes for a Unix socket (`sun_path`, less its final
     /// zero).
-    private static final int LONGEST_SOCKET_PATH = 107;
+    private static final int MAX_SOCKET_PATH_LENGTH = 107;
 
     /// HAProxy binds a name of its own beside the socket first and then renames it.
     private static final int TEMPORARY_SUFFIX = 10;
 
-    private static final int MOST_SLOTS = 1_000;
+    private static final int MAX_SLOTS = 1_000;
 
     public ProxySettings {
         lookedUp = Set.copyOf(lookedUp);
         String socket = runtimeSocket.toString();
-        if (socket.length() > LONGEST_SOCKET_PATH - TEMPORARY_SUFFIX) {
+        if (socket.length() > MAX_SOCKET_PATH_LENGTH - TEMPORARY_SUFFIX) {
             throw new IllegalArgumentException(
                     "runtime socket path has %d characters, at most %d fit: %s"
                             .formatted(
                                     socket.length(),
-                                    LONGEST_SOCKET_PATH - TEMPORARY_SUFFIX,
+                                    MAX_SOCKET_PATH_LENGTH - TEMPORARY_SUFFIX,
                                     socket));
         }
         if (socket.chars().anyMatch(c -> Character.isWhitespace(c) || c == '"' || c == '\'')) {
             throw new IllegalArgumentException(
                     "runtime socket path has a blank or a quote in it: " + socket);
         }
-        if (slots < 1 || slots > MOST_SLOTS) {
+        if (slots < 1 || slots > MAX_SLOTS) {
             throw new IllegalArgumentException(
-                    "slots: %d is not between 1 and %d".formatted(slots, MOST_SLOTS));
+                    "slots: %d is not between 1 and %d".formatted(slots, MAX_SLOTS));
         }
-        if (oldWorkerLife.toSeconds() < 1) {
+        if (oldWorkerTimeout.toSeconds() < 1) {
             throw new IllegalArgumentException("an old worker lives at least one second");
         }
         if (pooledPort < 0
@@ -81,9 +81,9 @@ public record ProxySettings(
     }
 
     /// Where the proxy listens: `*` for every address.
-    public record Listen(String address, int writePort, int readPort, int statisticsPort) {
+    public record ProxyListen(String address, int writePort, int readPort, int statisticsPort) {
 
-        public Listen {
+        public ProxyListen {
             if (address.isEmpty() || address.chars().anyMatch(Character::isWhitespace)) {
                 throw new IllegalArgumentException("listen address '" + address + "' is not one");
             }
@@ -96,14 +96,14 @@ public record ProxySettings(
             }
         }
 
-        public static Listen everywhere() {
-            return new Listen("*", 5432, 5433, 8404);
+        public static ProxyListen everywhere() {
+            return new ProxyListen("*", 5432, 5433, 8404);
         }
     }
 
     public static ProxySettings defaults() {
         return new ProxySettings(
-                Listen.everywhere(),
+                ProxyListen.everywhere(),
                 RestCheck.plain(),
                 CheckTiming.forFailoverInASecond(),
                 ReadBalance.SOURCE,

@@ -6,10 +6,11 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /// How the members' REST API is asked for health.
-public record RestCheck(Method method, Transport transport, @Nullable Credentials credentials) {
+public record RestCheck(
+        CheckMethod method, Transport transport, @Nullable CheckCredentials credentials) {
 
     /// `OPTIONS` by default: the answer is the status line alone.
-    public enum Method {
+    public enum CheckMethod {
         OPTIONS,
         GET
     }
@@ -23,7 +24,7 @@ public record RestCheck(Method method, Transport transport, @Nullable Credential
     }
 
     /// For a REST API that asks for a password even on health checks.
-    public record Credentials(String user, String password) {
+    public record CheckCredentials(String user, String password) {
 
         String basic() {
             byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
@@ -37,6 +38,6 @@ public record RestCheck(Method method, Transport transport, @Nullable Credential
     }
 
     public static RestCheck plain() {
-        return new RestCheck(Method.OPTIONS, new Transport.Plain(), null);
+        return new RestCheck(CheckMethod.OPTIONS, new Transport.Plain(), null);
     }
 }

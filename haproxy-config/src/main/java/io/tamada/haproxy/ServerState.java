@@ -16,10 +16,10 @@ public record ServerState(
         @Nullable String address,
         int port,
         int checkPort,
-        Admission admission) {
+        AdminState admission) {
 
     /// What the administrator, not health, says of a server.
-    public enum Admission {
+    public enum AdminState {
         READY,
         DRAIN,
         MAINTENANCE
@@ -75,7 +75,7 @@ public record ServerState(
     }
 
     /// Whether this server leads to this member, admitted or not.
-    boolean leadsTo(ProxyMember member) {
+    boolean routesTo(ProxyMember member) {
         boolean sameHost =
                 member.host().equals(hostName)
                         || (address != null && isSameAddress(member.host(), address));
@@ -98,11 +98,11 @@ public record ServerState(
         return backend.label() + "/" + ProxySlots.serverName(slot);
     }
 
-    private static Admission admission(int bits) {
+    private static AdminState admission(int bits) {
         if ((bits & MAINTENANCE_BITS) != 0) {
-            return Admission.MAINTENANCE;
+            return AdminState.MAINTENANCE;
         }
-        return (bits & DRAIN_BITS) != 0 ? Admission.DRAIN : Admission.READY;
+        return (bits & DRAIN_BITS) != 0 ? AdminState.DRAIN : AdminState.READY;
     }
 
     private static int slot(String server) {

@@ -48,9 +48,9 @@ final class Client implements AutoCloseable {
                     new BufferedReader(
                             new InputStreamReader(
                                     socket.getInputStream(), StandardCharsets.US_ASCII));
-            String greeting = in.readLine();
-            if (greeting != null) {
-                return new Client(socket, in, greeting);
+            String handshake = in.readLine();
+            if (handshake != null) {
+                return new Client(socket, in, handshake);
             }
         } catch (IOException _) {
             // Refused or reset: the same as nobody there.

@@ -64,9 +64,10 @@ final class HaproxyConfigTest {
                         defaults.withReads(ReadBalance.ROUND_ROBIN)
                                 .withCheck(
                                         new RestCheck(
-                                                RestCheck.Method.GET,
+                                                RestCheck.CheckMethod.GET,
                                                 new RestCheck.Transport.Plain(),
-                                                new RestCheck.Credentials("probe", "s e\"c\\ret"))),
+                                                new RestCheck.CheckCredentials(
+                                                        "probe", "s e\"c\\ret"))),
                         ProxySlots.of(THREE, 8)),
                 new Variant(
                         "https, not verified",
@@ -78,8 +79,10 @@ final class HaproxyConfigTest {
                         ProxySlots.of(THREE, 8)),
                 new Variant(
                         "one address, other ports",
-                        defaults.withListen(new ProxySettings.Listen("127.0.0.1", 6000, 6001, 6002))
-                                .withOldWorkerLife(Duration.ofMillis(2_500)),
+                        defaults.withListen(
+                                        new ProxySettings.ProxyListen(
+                                                "127.0.0.1", 6000, 6001, 6002))
+                                .withOldWorkerTimeout(Duration.ofMillis(2_500)),
                         ProxySlots.of(THREE, 8)));
     }
 
@@ -91,7 +94,7 @@ final class HaproxyConfigTest {
         HaproxyBinary.Verdict verdict = HaproxyBinary.check(configuration);
 
         assertThat(verdict.exitCode()).as("%s%n%s", verdict.output(), configuration).isZero();
-        String complaints =
+        String errors =
                 verdict.output()
                         // The one thing that HAProxy must say: a name it could not resolve.
                         .lines()
@@ -99,7 +102,7 @@ final class HaproxyConfigTest {
                         .filter(line -> line.contains("WARNING") || line.contains("ALERT"))
                         .toList()
                         .toString();
-        assertThat(complaints).isEqualTo("[]");
+        assertThat(errors).isEqualTo("[]");
     }
 
     /// From HAProxy 3.3 on a frontend and a backend of one name keep it from starting.
@@ -157,7 +160,8 @@ final class HaproxyConfigTest {
     }
 
     private static RestCheck overTls(@org.jspecify.annotations.Nullable Path caFile) {
-        return new RestCheck(RestCheck.Method.OPTIONS, new RestCheck.Transport.Tls(caFile), null);
+        return new RestCheck(
+                RestCheck.CheckMethod.OPTIONS, new RestCheck.Transport.Tls(caFile), null);
     }
 
     private static String golden(String name) throws IOException {

@@ -28,7 +28,7 @@ final class HaproxyProcess implements AutoCloseable {
         List<Integer> ports = freePorts(3);
         settings =
                 wished.withListen(
-                                new ProxySettings.Listen(
+                                new ProxySettings.ProxyListen(
                                         "127.0.0.1", ports.get(0), ports.get(1), ports.get(2)))
                         .withRuntimeSocket(directory.resolve("admin.sock"));
         runtime = new HaproxyRuntime(settings.runtimeSocket(), Duration.ofSeconds(2));
@@ -55,7 +55,7 @@ final class HaproxyProcess implements AutoCloseable {
 
     /// The worker that the runtime socket leads to.
     long workerPid() {
-        if (runtime.send("show info") instanceof RuntimeAnswer.Text(var text)) {
+        if (runtime.send("show info") instanceof RuntimeResponse.Text(var text)) {
             for (String line : text.lines().toList()) {
                 if (line.startsWith("Pid: ")) {
                     return Long.parseLong(line.substring("Pid: ".length()).strip());
@@ -85,7 +85,7 @@ final class HaproxyProcess implements AutoCloseable {
     }
 
     private boolean answers() {
-        return runtime.send("show info") instanceof RuntimeAnswer.Text(var text)
+        return runtime.send("show info") instanceof RuntimeResponse.Text(var text)
                 && text.contains("Pid: ");
     }
 

@@ -127,11 +127,11 @@ final class HaproxyRuntimeTest {
                                 ProxySlots.of(List.of(one.member()), 1))) {
             assertThat(haproxy.runtime().send("set server primary/member99 state ready"))
                     .isEqualTo(
-                            new RuntimeAnswer.Failed(
+                            new RuntimeResponse.Failed(
                                     "set server primary/member99 state ready: [3]: No such"
                                             + " server."));
             assertThat(haproxy.runtime().send("make coffee"))
-                    .isInstanceOf(RuntimeAnswer.Failed.class);
+                    .isInstanceOf(RuntimeResponse.Failed.class);
         }
     }
 
@@ -147,7 +147,7 @@ final class HaproxyRuntimeTest {
 
             assertThat(answer)
                     .isEqualTo(
-                            new RuntimeAnswer.Failed(
+                            new RuntimeResponse.Failed(
                                     "show info: HAProxy at %s: no answer within 200 ms"
                                             .formatted(socket)));
             assertThat(tookMillis).isBetween(190L, 2_000L);
@@ -163,18 +163,18 @@ final class HaproxyRuntimeTest {
 
         assertThat(runtime.send("show info"))
                 .isInstanceOfSatisfying(
-                        RuntimeAnswer.Failed.class,
+                        RuntimeResponse.Failed.class,
                         failed -> assertThat(failed.reason()).contains("/nonexistent/admin.sock"));
     }
 
-    private static ProxySlots done(Reconciliation outcome) {
-        assertThat(outcome).isInstanceOf(Reconciliation.Done.class);
-        return ((Reconciliation.Done) outcome).slots();
+    private static ProxySlots done(Reconciliation result) {
+        assertThat(result).isInstanceOf(Reconciliation.Done.class);
+        return ((Reconciliation.Done) result).slots();
     }
 
     /// The `status` column of the statistics.
     private static String status(HaproxyProcess haproxy, String backend, String server) {
-        if (haproxy.runtime().send("show stat") instanceof RuntimeAnswer.Text(var text)) {
+        if (haproxy.runtime().send("show stat") instanceof RuntimeResponse.Text(var text)) {
             for (String line : text.lines().toList()) {
                 if (line.startsWith(backend + "," + server + ",")) {
                     return line.split(",", -1)[17];

@@ -33,20 +33,20 @@ final class NewClientsTest {
     @Test
     void everyNewClientGetsASessionOrAnErrorWithinFiveSeconds() throws Exception {
         try (ExecutorService ends = Executors.newVirtualThreadPerTaskExecutor()) {
-            var killed = ends.submit(() -> outcomes(FakeMember::die));
-            var silent = ends.submit(() -> outcomes(FakeMember::vanish));
-            var hung = ends.submit(() -> outcomes(FakeMember::hang));
+            var killed = ends.submit(() -> results(FakeMember::die));
+            var silent = ends.submit(() -> results(FakeMember::vanish));
+            var hung = ends.submit(() -> results(FakeMember::hang));
 
             for (var each : List.of(killed, silent, hung)) {
                 assertThat(each.get())
-                        .allSatisfy(outcome -> assertThat(outcome.after()).isLessThan(LONGEST));
+                        .allSatisfy(result -> assertThat(result.after()).isLessThan(LONGEST));
             }
             assertThat(killed.get().getLast().server()).isEqualTo("two");
             assertThat(silent.get().getLast().server()).isEqualTo("two");
         }
     }
 
-    private static List<Outcome> outcomes(End end) throws Exception {
+    private static List<Outcome> results(End end) throws Exception {
         try (var one = new FakeMember("one", Role.PRIMARY);
                 var two = new FakeMember("two", Role.STANDBY);
                 var haproxy =
@@ -65,11 +65,11 @@ final class NewClientsTest {
                 asked.add(clients.submit(connecting(haproxy.writePort())));
                 Thread.sleep(BETWEEN);
             }
-            var outcomes = new ArrayList<Outcome>();
+            var results = new ArrayList<Outcome>();
             for (var each : asked) {
-                outcomes.add(each.get());
+                results.add(each.get());
             }
-            return outcomes;
+            return results;
         }
     }
 

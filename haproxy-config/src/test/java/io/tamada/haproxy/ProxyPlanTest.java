@@ -3,7 +3,7 @@ package io.tamada.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.haproxy.ServerState.Admission;
+import io.tamada.haproxy.ServerState.AdminState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,9 +26,9 @@ final class ProxyPlanTest {
         var member = new ProxyMember("six", "fd00:0:0:0:0:0:0:11", 5432, 8008);
         var shortest =
                 new ServerState(
-                        ProxyBackend.PRIMARY, 1, null, "fd00::11", 5432, 8008, Admission.READY);
-        assertThat(shortest.leadsTo(member)).isTrue();
-        assertThat(shortest.leadsTo(new ProxyMember("six", "fd00::12", 5432, 8008))).isFalse();
+                        ProxyBackend.PRIMARY, 1, null, "fd00::11", 5432, 8008, AdminState.READY);
+        assertThat(shortest.routesTo(member)).isTrue();
+        assertThat(shortest.routesTo(new ProxyMember("six", "fd00::12", 5432, 8008))).isFalse();
     }
 
     @Test
@@ -136,7 +136,7 @@ final class ProxyPlanTest {
         live.replaceAll(
                 server ->
                         server.slot() == 2
-                                ? state(server.backend(), 2, TWO, Admission.DRAIN)
+                                ? state(server.backend(), 2, TWO, AdminState.DRAIN)
                                 : server);
 
         var plan = (ProxyPlan.Commands) plan(live, known, ONE, TWO);
@@ -176,7 +176,7 @@ final class ProxyPlanTest {
                                 "127.0.0.1",
                                 9001,
                                 9008,
-                                Admission.READY),
+                                AdminState.READY),
                         new ServerState(
                                 ProxyBackend.PRIMARY,
                                 2,
@@ -184,7 +184,7 @@ final class ProxyPlanTest {
                                 null,
                                 9001,
                                 9008,
-                                Admission.READY),
+                                AdminState.READY),
                         new ServerState(
                                 ProxyBackend.PRIMARY,
                                 3,
@@ -192,7 +192,7 @@ final class ProxyPlanTest {
                                 "127.0.0.1",
                                 1,
                                 1,
-                                Admission.MAINTENANCE));
+                                AdminState.MAINTENANCE));
         assertThatThrownBy(() -> ServerState.parse("2\nsomething else"))
                 .hasMessage("servers state of an unknown version: '2'");
     }
@@ -223,15 +223,15 @@ final class ProxyPlanTest {
                                         "127.0.0.1",
                                         1,
                                         1,
-                                        Admission.MAINTENANCE)
-                                : state(backend, slot, member, Admission.READY));
+                                        AdminState.MAINTENANCE)
+                                : state(backend, slot, member, AdminState.READY));
             }
         }
         return states;
     }
 
     private static ServerState state(
-            ProxyBackend backend, int slot, ProxyMember member, Admission admission) {
+            ProxyBackend backend, int slot, ProxyMember member, AdminState admission) {
         return new ServerState(
                 backend,
                 slot,

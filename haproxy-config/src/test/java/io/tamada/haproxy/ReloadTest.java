@@ -24,7 +24,7 @@ final class ReloadTest {
         try (var one = new FakeMember("one", Role.PRIMARY);
                 var two = new FakeMember("two", Role.STANDBY)) {
             ProxySlots slots = ProxySlots.of(List.of(one.member(), two.member()), 2);
-            ProxySettings settings = ProxySettings.defaults().withOldWorkerLife(OLD_WORKER_LIFE);
+            ProxySettings settings = ProxySettings.defaults().withOldWorkerTimeout(OLD_WORKER_LIFE);
             try (var haproxy = new HaproxyProcess(settings, slots);
                     var old = Client.openTo("one", haproxy.writePort())) {
                 long oldWorker = haproxy.reload(slots);

@@ -71,7 +71,7 @@ final class SourceAffinityTest {
     }
 
     private static String table(HaproxyProcess haproxy) {
-        return ((RuntimeAnswer.Text) haproxy.runtime().send("show table replicas")).text();
+        return ((RuntimeResponse.Text) haproxy.runtime().send("show table replicas")).text();
     }
 
     private static void awaitStandbys(HaproxyProcess haproxy, int count) {
@@ -79,7 +79,8 @@ final class SourceAffinityTest {
                 count + " standbys are up",
                 TIMEOUT,
                 () ->
-                        haproxy.runtime().send("show stat") instanceof RuntimeAnswer.Text(var text)
+                        haproxy.runtime().send("show stat")
+                                        instanceof RuntimeResponse.Text(var text)
                                 && text.lines()
                                                 .filter(
                                                         line ->

@@ -23,8 +23,8 @@ final class CertificateWatch {
     private final NodeCertificates certificates;
     private final Runnable renewed;
     private @Nullable FileTime inUse;
-    private @Nullable Long lookedAtNanos;
-    private @Nullable String complaint;
+    private @Nullable Long checkedAtNanos;
+    private @Nullable String lastError;
 
     /// @param renewed is called when the certificate has changed, regardless of who renewed it.
     ///     PostgreSQL reads a new certificate only on a reload.
@@ -42,12 +42,12 @@ final class CertificateWatch {
     /// Renews the certificate if necessary, at most once per [#INTERVAL].
     ///
     /// @param host the address at which other nodes reach this node.
-    void look(String host) throws InterruptedException {
-        Long last = lookedAtNanos;
+    void poll(String host) throws InterruptedException {
+        Long last = checkedAtNanos;
         if (last != null && System.nanoTime() - last < INTERVAL.toNanos()) {
             return;
         }
-        lookedAtNanos = System.nanoTime();
+        checkedAtNanos = System.nanoTime();
         check(() -> certificates.renewFor(host));
     }
 
@@ -59,10 +59,10 @@ final class CertificateWatch {
         } catch (IOException failed) {
             failure = failed.getMessage();
         }
-        if (failure != null && !Objects.equals(failure, complaint)) {
+        if (failure != null && !Objects.equals(failure, lastError)) {
             LOG.warn("this node's certificate cannot be renewed: {}", failure);
         }
-        complaint = failure;
+        lastError = failure;
         FileTime now = madeAt();
         if (!Objects.equals(now, inUse)) {
             inUse = now;

@@ -1,7 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.config.AgentSettings;
-import io.tamada.core.loop.MembershipBoard;
+import io.tamada.core.loop.MembershipStatusHolder;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.net.HostPort;
@@ -23,7 +23,7 @@ final class ConfigurationWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWriter.class);
 
     /// The file that is written.
-    interface Target {
+    interface ConfigurationTarget {
 
         /// @param host the address at which other nodes reach this node.
         /// @param etcd the client addresses of the managed etcd.
@@ -32,14 +32,14 @@ final class ConfigurationWriter {
     }
 
     private final NodeSettings settings;
-    private final Target target;
+    private final ConfigurationTarget target;
 
-    private @Nullable MembershipBoard board;
+    private @Nullable MembershipStatusHolder membershipStatus;
     private Runnable reload = () -> {};
     private String written = "";
     private Set<HostPort> named = new HashSet<>();
 
-    ConfigurationWriter(NodeSettings settings, Target target) {
+    ConfigurationWriter(NodeSettings settings, ConfigurationTarget target) {
         this.settings = settings;
         this.target = target;
     }
@@ -63,7 +63,7 @@ final class ConfigurationWriter {
                                 : settings.listen().equals("*")
                                         ? OwnHost.guess()
                                         : settings.listen();
-        NodeSettings.Ports ports = settings.ports();
+        NodeSettings.NodePorts ports = settings.ports();
         return new NodeAddress(
                 host, ports.api(), ports.postgres(), ports.etcdClient(), ports.etcdPeer());
     }
@@ -93,15 +93,15 @@ final class ConfigurationWriter {
     }
 
     /// Enables [#moved], which keeps the file up to date from now on.
-    synchronized void follow(MembershipBoard status, Runnable agent) {
-        board = status;
+    synchronized void follow(MembershipStatusHolder status, Runnable agent) {
+        membershipStatus = status;
         reload = agent;
     }
 
     /// Rewrites the file if the node's address or the set of etcd members has changed. Operator
     /// commands find etcd through this file, and must keep working after the first node is lost.
     synchronized void moved() {
-        MembershipStatus status = board == null ? null : board.latest();
+        MembershipStatus status = membershipStatus == null ? null : membershipStatus.latest();
         NodeAddress address = status == null ? null : status.address();
         if (status == null || address == null) {
             return;

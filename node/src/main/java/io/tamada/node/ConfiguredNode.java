@@ -13,7 +13,7 @@ import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public final class ConfiguredNode {
         NodeDirectory place = NodeDirectory.of(data);
         NodeSettings settings = settings(agent, node, place);
         try {
-            new StateDirectory(PostgresSettings.beside(data)).create();
+            new StateDirectory(InstanceSettings.stateDirectoryOf(data)).create();
             Files.createDirectories(place.path());
             NodeCertificates certificates = NodeProcess.certificates(settings, Signatures.P256);
             NodeAddress address = ConfigurationWriter.guess(settings, null);
@@ -63,11 +63,12 @@ public final class ConfiguredNode {
                 return runner.run(agent, file, null, names::observed);
             }
             VolumeFiles files = new VolumeFiles(place.path());
-            LastLife last = LastLife.of(files, files.identity());
+            PreviousRunState last = PreviousRunState.of(files, files.identity());
             ConfigurationWriter writer =
                     new ConfigurationWriter(
                             settings,
-                            new EtcdSection(agent, place, EtcdPlace.Tls.of(certificates)));
+                            new EtcdSection(
+                                    agent, place, EtcdEndpoints.EtcdTlsFiles.of(certificates)));
             AgentSettings begun =
                     writer.write(
                             address,
@@ -90,7 +91,8 @@ public final class ConfiguredNode {
 
     /// The agent has installed its handler for SIGHUP before the first check of the certificate.
     private static void reloadAgent() {
-        PosixKill.Sent _ = PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGHUP);
+        PosixKill.SignalResult _ =
+                PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGHUP);
     }
 
     private static NodeSettings settings(
@@ -100,13 +102,13 @@ public final class ConfiguredNode {
                 agent.scope(),
                 api.host(),
                 "*",
-                new NodeSettings.Ports(
+                new NodeSettings.NodePorts(
                         agent.postgresql().connectAddress().port(),
                         api.port(),
                         node.etcdClientPort(),
                         node.etcdPeerPort()),
                 node.secret(),
-                new NodeSettings.Sources(List.of(), node.hosts(), List.of()),
+                new NodeSettings.DiscoverySettings(List.of(), node.hosts(), List.of()),
                 new NodeSettings.Etcd(
                         List.of(),
                         node.vote(),
@@ -114,7 +116,7 @@ public final class ConfiguredNode {
                         VOTES_WANTED,
                         MembershipSettings.NEVER,
                         /* changes= */ true),
-                new NodeSettings.Places(agent.postgresql().dataDirectory(), place.path()),
+                new NodeSettings.NodePaths(agent.postgresql().dataDirectory(), place.path()),
                 null,
                 /* leaveOnStop= */ false);
     }

@@ -1,6 +1,6 @@
 package io.tamada.node;
 
-import io.tamada.core.membership.LastingName;
+import io.tamada.core.membership.StableHostName;
 import io.tamada.dcs.DnsRecords;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,9 +28,9 @@ final class ContainerName {
     private ContainerName() {}
 
     /// Returns null outside a Docker network, or if the container has no usable name.
-    static @Nullable LastingName find() {
+    static @Nullable StableHostName find() {
         try {
-            if (!asksDocker(Files.readAllLines(Path.of("/etc/resolv.conf")))) {
+            if (!usesDockerDns(Files.readAllLines(Path.of("/etc/resolv.conf")))) {
                 return null;
             }
             String address = OwnHost.guess();
@@ -47,13 +47,13 @@ final class ContainerName {
                 String host = Files.readString(Path.of("/etc/hostname")).strip();
                 name = SHORT_ID.matcher(host).matches() ? host : null;
             }
-            return name == null ? null : new LastingName(address, name);
+            return name == null ? null : new StableHostName(address, name);
         } catch (IOException unreadable) {
             return null;
         }
     }
 
-    static boolean asksDocker(List<String> resolver) {
+    static boolean usesDockerDns(List<String> resolver) {
         return resolver.stream()
                 .anyMatch(line -> line.matches("nameserver\\s+" + DOCKERS_SERVER + "\\s*"));
     }

@@ -5,7 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.kv.EtcdKv;
@@ -78,11 +78,11 @@ public final class DepartureCheck {
     }
 
     /// Returns the reading, or the reason why this machine must not act on it.
-    public ReadOutcome checked(ReadOutcome outcome) {
-        if (!removed && outcome instanceof ReadOutcome.View(ClusterView view, _, _)) {
+    public ReadResult checked(ReadResult result) {
+        if (!removed && result instanceof ReadResult.View(ClusterView view, _, _)) {
             check(view);
         }
-        return removed ? new ReadOutcome.Unreachable(REMOVED) : outcome;
+        return removed ? new ReadResult.Unreachable(REMOVED) : result;
     }
 
     private void check(ClusterView view) {

@@ -35,7 +35,8 @@ public record DepartureFiles(Path directory) {
     void recordRemoval() throws IOException {
         Files.createDirectories(directory);
         OperatorRequest leave = OperatorRequest.leave(directory);
-        leave.answer(new OperatorRequest.Answer(true, "it was removed from its cluster"));
+        leave.respond(
+                new OperatorRequest.OperatorResponse(true, "it was removed from its cluster"));
         if (leave.isDone()) {
             DurableFiles.replace(removed(), "");
         }

@@ -3,9 +3,9 @@ package io.tamada.node;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class EtcdLeaveCheck {
     /// Returns the reason why the node must not leave, or null if it may. This method blocks for
     /// several seconds if other members are unreachable.
     @Nullable String whyNot() {
-        if (!(cluster.members(TIMEOUT) instanceof Reply.Done<Members>(Members now))) {
+        if (!(cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>(Members now))) {
             return "etcd does not answer: a majority of its voters is away, and would stay so";
         }
         boolean hasVote = false;
@@ -74,10 +74,11 @@ final class EtcdLeaveCheck {
     }
 
     /// Returns the status that the member reports, or null if the member is unreachable.
-    static @Nullable Status status(EtcdCluster cluster, EtcdMember member) {
+    static @Nullable EtcdMemberStatus status(EtcdCluster cluster, EtcdMember member) {
         return !member.clientUrls().isEmpty()
                         && cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)
-                                instanceof Reply.Done<Status>(Status status)
+                                instanceof
+                                EtcdResult.Done<EtcdMemberStatus>(EtcdMemberStatus status)
                 ? status
                 : null;
     }

@@ -12,8 +12,8 @@ import java.util.Map;
 
 /// Writes the `etcd3` section to a separate file, from which the agent and the commands read it.
 /// The user's configuration file, which has no such section, is never modified.
-record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdPlace.Tls tls)
-        implements ConfigurationWriter.Target {
+record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdEndpoints.EtcdTlsFiles tls)
+        implements ConfigurationWriter.ConfigurationTarget {
 
     private static final String HEAD = "# Written by the node, whenever etcd has other members.\n";
 
@@ -21,17 +21,17 @@ record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdPlace.Tls tls)
     public AgentSettings write(String host, List<HostPort> etcd) throws IOException {
         DurableFiles.replace(
                 place.etcdSection(),
-                HEAD + YamlText.block(Map.of("etcd3", new EtcdPlace(etcd, tls).section())));
+                HEAD + YamlText.block(Map.of("etcd3", new EtcdEndpoints(etcd, tls).section())));
         return agent.withEtcd3(
                 new Etcd3Settings(
                         etcd,
-                        Etcd3Settings.Protocol.HTTPS,
+                        Etcd3Settings.UrlScheme.HTTPS,
                         null,
                         null,
-                        tls.authorities(),
+                        tls.caFile(),
                         tls.identity(),
                         null,
-                        new Etcd3Settings.Search(null, null, true),
+                        new Etcd3Settings.SearchSettings(null, null, true),
                         false));
     }
 }

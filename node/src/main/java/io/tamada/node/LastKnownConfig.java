@@ -7,7 +7,7 @@ import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.postgres.files.ClusterRecordFile;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.util.Objects;
 
 /// The cluster's dynamic configuration as far as a node knows it without etcd.
@@ -19,7 +19,7 @@ public final class LastKnownConfig {
     public static ClusterConfig of(AgentSettings agent) {
         ClusterRecord record =
                 ClusterRecordFile.stored(
-                        PostgresSettings.beside(agent.postgresql().dataDirectory()),
+                        InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory()),
                         agent.scope(),
                         agent.name());
         String json = record == null ? null : record.configJson();

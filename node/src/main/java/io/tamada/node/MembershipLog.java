@@ -24,13 +24,13 @@ final class MembershipLog implements MembershipJournal {
     }
 
     @Override
-    public void acted(MembershipStep step, String outcome) {
+    public void acted(MembershipStep step, String result) {
         // The same step is reported as decided afterwards, and is not logged twice.
         last = step.toString();
         LOG.info(
                 "{}: {}{}",
                 step,
-                outcome,
+                result,
                 step.evidence().isEmpty() ? "" : "; because " + String.join("; ", step.evidence()));
     }
 }

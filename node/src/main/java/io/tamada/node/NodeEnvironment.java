@@ -1,17 +1,17 @@
 package io.tamada.node;
 
 import io.tamada.config.NewCluster;
-import io.tamada.config.NewCluster.Synchronous;
+import io.tamada.config.NewCluster.SyncPreset;
 import io.tamada.config.Secret;
 import io.tamada.core.membership.MembershipSettings;
 import io.tamada.core.membership.MembershipSettings.Founding;
 import io.tamada.core.net.HostPort;
 import io.tamada.node.ContainerSettings.Logins;
+import io.tamada.node.NodeSettings.DiscoverySettings;
 import io.tamada.node.NodeSettings.Etcd;
-import io.tamada.node.NodeSettings.Places;
-import io.tamada.node.NodeSettings.Ports;
+import io.tamada.node.NodeSettings.NodePaths;
+import io.tamada.node.NodeSettings.NodePorts;
 import io.tamada.node.NodeSettings.Proxy;
-import io.tamada.node.NodeSettings.Sources;
 import io.tamada.node.etcd.ClusterSecret;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 final class NodeEnvironment {
 
     /// The public location API of the hosting platform whose variable names this class uses.
-    private static final String USUAL_API = "https://api.runonflux.io";
+    private static final String DEFAULT_API = "https://api.runonflux.io";
 
-    static final String USUAL_DATA = "/var/lib/postgresql/data";
+    static final String DEFAULT_DATA = "/var/lib/postgresql/data";
 
     private static final String NAME_FORM = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
     private static final String NAME_EXPECTED =
             "up to 63 letters, digits, dots, dashes and underscores";
-    private static final int USUAL_FOUNDERS = 3;
-    private static final int MOST_FOUNDERS = 99;
+    private static final int DEFAULT_FOUNDERS = 3;
+    private static final int MAX_FOUNDERS = 99;
 
     private final Variables variables;
 
@@ -46,25 +46,27 @@ final class NodeEnvironment {
         this.variables = new Variables(environment);
     }
 
-    sealed interface Result {
-        record Loaded(ContainerSettings settings) implements Result {}
+    sealed interface EnvironmentResult {
+        record Loaded(ContainerSettings settings) implements EnvironmentResult {}
 
         /// @param errors one line for each error.
-        record Refused(List<String> errors) implements Result {}
+        record Refused(List<String> errors) implements EnvironmentResult {}
     }
 
-    static Result read(Map<String, String> environment) {
+    static EnvironmentResult read(Map<String, String> environment) {
         NodeEnvironment reader = new NodeEnvironment(environment);
         ContainerSettings settings = reader.settings();
         List<String> errors = reader.variables.errors();
-        return errors.isEmpty() ? new Result.Loaded(settings) : new Result.Refused(errors);
+        return errors.isEmpty()
+                ? new EnvironmentResult.Loaded(settings)
+                : new EnvironmentResult.Refused(errors);
     }
 
     private ContainerSettings settings() {
         String application = variables.matching("APP_NAME", NAME_FORM, NAME_EXPECTED);
         Proxy proxy = proxy();
-        Ports ports =
-                new Ports(
+        NodePorts ports =
+                new NodePorts(
                         variables.port("POSTGRES_PORT", 5432),
                         variables.port("PATRONI_API_PORT", 8008),
                         variables.port("ETCD_CLIENT_PORT", 2379),
@@ -78,7 +80,7 @@ final class NodeEnvironment {
         }
         Passwords passwords = passwords();
         Secret cluster = clusterSecret(passwords);
-        Sources sources = sources();
+        DiscoverySettings sources = sources();
         return new ContainerSettings(
                 new NodeSettings(
                         application == null ? "myapp-postgres" : application,
@@ -102,22 +104,22 @@ final class NodeEnvironment {
 
     /// The default TTL is longer with the default location API, because that platform distributes
     /// its nodes around the world.
-    private NewCluster newCluster(Sources sources, Etcd etcd) {
-        boolean farApart = !etcd.isExternal() && sources.apis().contains(URI.create(USUAL_API));
+    private NewCluster newCluster(DiscoverySettings sources, Etcd etcd) {
+        boolean farApart = !etcd.isExternal() && sources.apis().contains(URI.create(DEFAULT_API));
         return new NewCluster(
                 (int)
                         variables.number(
                                 "CLUSTER_TTL",
-                                farApart ? NewCluster.FAR_APART_TTL : NewCluster.USUAL_TTL,
-                                NewCluster.SHORTEST_TTL,
-                                NewCluster.LONGEST_TTL,
+                                farApart ? NewCluster.FAR_APART_TTL : NewCluster.DEFAULT_TTL,
+                                NewCluster.MIN_TTL,
+                                NewCluster.MAX_TTL,
                                 "the seconds after which a dead leader is replaced"),
                 switch (variables.choice(
                         "SYNCHRONOUS_MODE", "false", "false", "true", "strict", "quorum")) {
-                    case "true" -> Synchronous.ON;
-                    case "strict" -> Synchronous.STRICT;
-                    case "quorum" -> Synchronous.QUORUM;
-                    default -> Synchronous.OFF;
+                    case "true" -> SyncPreset.ON;
+                    case "strict" -> SyncPreset.STRICT;
+                    case "quorum" -> SyncPreset.QUORUM;
+                    default -> SyncPreset.OFF;
                 },
                 variables.flag("POOLING_ENABLED", false));
     }
@@ -139,7 +141,7 @@ final class NodeEnvironment {
 
     /// Rejects duplicate ports. A port conflict would otherwise appear only in the log of the
     /// second program, where it is easily missed.
-    private void distinct(Ports ports, @Nullable Proxy proxy) {
+    private void distinct(NodePorts ports, @Nullable Proxy proxy) {
         Map<Integer, String> taken = new TreeMap<>();
         Map<String, Integer> all = new LinkedHashMap<>();
         all.put("POSTGRES_PORT", ports.postgres());
@@ -199,7 +201,7 @@ final class NodeEnvironment {
                 api == null ? cluster.derived("restapi") : api);
     }
 
-    private Sources sources() {
+    private DiscoverySettings sources() {
         List<URI> apis = new ArrayList<>();
         for (String text : variables.list("LOCATION_API_URLS")) {
             URI url = url(text);
@@ -207,7 +209,7 @@ final class NodeEnvironment {
                 variables.wrong(
                         "LOCATION_API_URLS",
                         "'" + withoutSecrets(text) + "'",
-                        "URLs such as " + USUAL_API);
+                        "URLs such as " + DEFAULT_API);
             } else {
                 apis.add(url);
             }
@@ -216,9 +218,9 @@ final class NodeEnvironment {
         List<String> names =
                 variables.hosts("LOCATION_DNS", 1).stream().map(HostPort::host).toList();
         if (apis.isEmpty() && hosts.isEmpty() && names.isEmpty()) {
-            apis.add(URI.create(USUAL_API));
+            apis.add(URI.create(DEFAULT_API));
         }
-        return new Sources(apis, hosts, names);
+        return new DiscoverySettings(apis, hosts, names);
     }
 
     private static @Nullable URI url(String text) {
@@ -246,17 +248,17 @@ final class NodeEnvironment {
                 (int)
                         variables.number(
                                 "MIN_NODES",
-                                USUAL_FOUNDERS,
+                                DEFAULT_FOUNDERS,
                                 1,
-                                MOST_FOUNDERS,
+                                MAX_FOUNDERS,
                                 "how many nodes have to be there before a new cluster begins"),
-                variables.duration("REMOVE_SILENT_AFTER", MembershipSettings.USUAL_SILENCE),
+                variables.duration("REMOVE_SILENT_AFTER", MembershipSettings.DEFAULT_REMOVAL_DELAY),
                 !variables.flag("MEMBERSHIP_DRY_RUN", false));
     }
 
-    private Places places() {
-        Path data = variables.path("PGDATA", USUAL_DATA);
-        return new Places(data, volume(data));
+    private NodePaths places() {
+        Path data = variables.path("PGDATA", DEFAULT_DATA);
+        return new NodePaths(data, volume(data));
     }
 
     /// Returns the directory that must persist when the container is recreated.

@@ -15,7 +15,7 @@ import io.tamada.platform.os.Privileges;
 import io.tamada.platform.runtime.Signals;
 import io.tamada.platform.runtime.Systemd;
 import io.tamada.platform.runtime.UncaughtFailure;
-import io.tamada.rest.greeting.GreetingKey;
+import io.tamada.rest.greeting.HandshakeKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -42,8 +42,8 @@ public final class NodeProcess {
     /// @return the exit code of the process.
     public static int run(Map<String, String> environment, AgentRunner runner) {
         return switch (NodeEnvironment.read(environment)) {
-            case NodeEnvironment.Result.Refused(List<String> errors) -> refused(errors);
-            case NodeEnvironment.Result.Loaded(ContainerSettings settings) ->
+            case NodeEnvironment.EnvironmentResult.Refused(List<String> errors) -> refused(errors);
+            case NodeEnvironment.EnvironmentResult.Loaded(ContainerSettings settings) ->
                     run(settings, environment, runner);
         };
     }
@@ -70,7 +70,10 @@ public final class NodeProcess {
             NodeCertificates certificates = certificates(settings, Signatures.ED25519);
             WrittenPatroniFile file =
                     new WrittenPatroniFile(
-                            container, member, EtcdPlace.Tls.of(certificates), environment);
+                            container,
+                            member,
+                            EtcdEndpoints.EtcdTlsFiles.of(certificates),
+                            environment);
             String host = ConfigurationWriter.guess(settings, null).host();
             return switch (file.begin(host)) {
                 case SettingsResult.Refused(var errors, _) -> refused(errors);
@@ -150,12 +153,12 @@ public final class NodeProcess {
         if (leave.isDone()) {
             return idle(log, leave);
         }
-        GreetingKey key =
-                GreetingKeyFile.read(
+        HandshakeKey key =
+                HandshakeKeyFile.read(
                         parts.certificates(),
                         parts.settings().secret().derived("mark").reveal(),
                         writer.guess(null).host());
-        try (WholeNode node = new WholeNode(parts, key, writer)) {
+        try (ManagedEtcdNode node = new ManagedEtcdNode(parts, key, writer)) {
             int code = runner.run(parts.agent(), configuration, node, parts.observer());
             return code == 0 && !node.stop() ? HAS_STAYED : code;
         }

@@ -1,10 +1,10 @@
 package io.tamada.node;
 
 import io.tamada.config.AgentSettings;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.membership.NodeId;
-import io.tamada.rest.greeting.GreetingApi;
+import io.tamada.rest.greeting.HandshakeApi;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -22,7 +22,7 @@ public interface NodeServices {
 
     /// Returns the handler of discovery handshakes, which is available as soon as the REST API
     /// starts.
-    GreetingApi greetings();
+    HandshakeApi handshakes();
 
     /// Returns the latest known membership of the cluster. This method does not block.
     MembershipStatus membership();
@@ -35,7 +35,7 @@ public interface NodeServices {
     /// @param stops whether the process has been asked to stop.
     /// @return the settings with which the agent continues, or null if the process must exit
     ///     instead.
-    @Nullable AgentSettings settle(SnapshotBoard snapshots, Runnable reload, BooleanSupplier stops)
+    @Nullable AgentSettings settle(SnapshotHolder snapshots, Runnable reload, BooleanSupplier stops)
             throws InterruptedException;
 
     /// Returns a supplier of the latest known client URLs of etcd. The supplier does not block.

@@ -21,23 +21,23 @@ record NodeSettings(
         String application,
         @Nullable String host,
         String listen,
-        Ports ports,
+        NodePorts ports,
         Secret secret,
-        Sources sources,
+        DiscoverySettings sources,
         Etcd etcd,
-        Places places,
+        NodePaths places,
         @Nullable Proxy proxy,
         boolean leaveOnStop) {
 
     /// The ports of the node's services, which are the same on every node.
-    record Ports(int postgres, int api, int etcdClient, int etcdPeer) {}
+    record NodePorts(int postgres, int api, int etcdClient, int etcdPeer) {}
 
     /// The sources of node discovery.
     ///
     /// @param apis the base URLs of location APIs.
     /// @param names DNS names, each of which resolves to addresses of nodes.
-    record Sources(List<URI> apis, List<String> hosts, List<String> names) {
-        Sources {
+    record DiscoverySettings(List<URI> apis, List<String> hosts, List<String> names) {
+        DiscoverySettings {
             apis = List.copyOf(apis);
             hosts = List.copyOf(hosts);
             names = List.copyOf(names);
@@ -52,7 +52,7 @@ record NodeSettings(
     /// @param vote whether this node may run an etcd member.
     /// @param founding which node bootstraps a new cluster.
     /// @param founders how many nodes must be present before they bootstrap a cluster together.
-    /// @param silence how long a node must be absent before it is removed automatically.
+    /// @param removalDelay how long a node must be absent before it is removed automatically.
     /// @param changes whether this node applies membership changes when it holds the membership
     ///     lock. If false, the node only logs the changes that it would make.
     record Etcd(
@@ -60,7 +60,7 @@ record NodeSettings(
             boolean vote,
             Founding founding,
             int founders,
-            Duration silence,
+            Duration removalDelay,
             boolean changes) {
         Etcd {
             hosts = List.copyOf(hosts);
@@ -74,7 +74,7 @@ record NodeSettings(
     /// @param data PostgreSQL's data directory.
     /// @param volume the directory of the node's other files, which must persist as long as the
     ///     data.
-    record Places(Path data, Path volume) {}
+    record NodePaths(Path data, Path volume) {}
 
     record Proxy(int writePort, int readPort, int statisticsPort) {}
 }

@@ -18,7 +18,7 @@ public final class NodeVolume {
                 : NodeEnvironment.volume(
                         Path.of(
                                 System.getenv()
-                                        .getOrDefault("PGDATA", NodeEnvironment.USUAL_DATA)));
+                                        .getOrDefault("PGDATA", NodeEnvironment.DEFAULT_DATA)));
     }
 
     /// Whether a node has ever run with this directory.

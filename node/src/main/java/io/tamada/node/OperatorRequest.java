@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class OperatorRequest {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRequest.class);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /// How long the command that requests an etcd recovery waits for the response.
     public static final Duration RECOVERY_AWAITED = Duration.ofMinutes(2);
@@ -47,14 +47,14 @@ public final class OperatorRequest {
         return new OperatorRequest(volume.resolve("recover-etcd"));
     }
 
-    /// @param words the message for the operator.
-    public record Answer(boolean done, String words) {}
+    /// @param message the message for the operator.
+    public record OperatorResponse(boolean done, String message) {}
 
     public Path file() {
         return file;
     }
 
-    public void ask(boolean forced) throws IOException {
+    public void submit(boolean forced) throws IOException {
         DurableFiles.replace(file, forced ? FORCED : ASKED);
         // In a container, the command runs as root but the node does not.
         Path volume = file.toAbsolutePath().getParent();
@@ -65,18 +65,18 @@ public final class OperatorRequest {
 
     /// Returns whether the file was written within the timeout, in which case the operator is
     /// assumed to be waiting for the response.
-    public boolean isWaitedFor(Duration patience) {
+    public boolean isWaitedFor(Duration timeout) {
         try {
             return Files.getLastModifiedTime(file)
                     .toInstant()
-                    .isAfter(Instant.now().minus(patience));
+                    .isAfter(Instant.now().minus(timeout));
         } catch (IOException absent) {
             return false;
         }
     }
 
     /// Returns whether the pending request is forced, or null if no request is pending.
-    public @Nullable Boolean askedByForce() {
+    public @Nullable Boolean isForced() {
         return switch (text()) {
             case ASKED -> false;
             case FORCED -> true;
@@ -84,40 +84,40 @@ public final class OperatorRequest {
         };
     }
 
-    public void answer(Answer answer) {
+    public void respond(OperatorResponse answer) {
         try {
-            DurableFiles.replace(file, (answer.done() ? DONE : REFUSED) + answer.words() + "\n");
+            DurableFiles.replace(file, (answer.done() ? DONE : REFUSED) + answer.message() + "\n");
         } catch (IOException failure) {
             LOG.warn("cannot answer in {}: {}", file, FileFailure.text(failure));
         }
     }
 
     /// Returns the response, or null if there is none yet.
-    public @Nullable Answer answer() {
+    public @Nullable OperatorResponse respond() {
         String text = text().strip();
         if (text.equals(FORMERLY_DONE)) {
-            return new Answer(true, "it has left its cluster");
+            return new OperatorResponse(true, "it has left its cluster");
         }
         if (text.startsWith(DONE)) {
-            return new Answer(true, text.substring(DONE.length()));
+            return new OperatorResponse(true, text.substring(DONE.length()));
         }
         return text.startsWith(REFUSED)
-                ? new Answer(false, text.substring(REFUSED.length()))
+                ? new OperatorResponse(false, text.substring(REFUSED.length()))
                 : null;
     }
 
     public boolean isDone() {
-        Answer answer = answer();
+        OperatorResponse answer = respond();
         return answer != null && answer.done();
     }
 
     /// Returns the response, or null if none arrives within the timeout.
-    public @Nullable Answer awaitAnswer(Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        Answer answer = answer();
+    public @Nullable OperatorResponse awaitResponse(Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        OperatorResponse answer = respond();
         while (answer == null && System.nanoTime() - end < 0) {
-            Thread.sleep(LOOK_AGAIN);
-            answer = answer();
+            Thread.sleep(POLL_INTERVAL);
+            answer = respond();
         }
         return answer;
     }

@@ -15,17 +15,17 @@ final class OperatorRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRequests.class);
 
-    private static final Duration ANSWER_HEARD_WITHIN = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_PICKUP_TIMEOUT = Duration.ofSeconds(2);
 
     private final MemberName name;
     private final OperatorRequest leave;
     private final OperatorRequest recoverEtcd;
     private final EtcdLeaveCheck etcdCheck;
-    private final MajorityLost majorityLost;
+    private final MajorityRecovery majorityLost;
     private volatile boolean leaving;
 
     OperatorRequests(
-            Path volume, MemberName name, EtcdLeaveCheck etcdCheck, MajorityLost majorityLost) {
+            Path volume, MemberName name, EtcdLeaveCheck etcdCheck, MajorityRecovery majorityLost) {
         this.name = name;
         this.leave = OperatorRequest.leave(volume);
         this.recoverEtcd = OperatorRequest.recoverEtcd(volume);
@@ -39,8 +39,8 @@ final class OperatorRequests {
     }
 
     /// Starts the shutdown of this process if the node was asked to leave and can do so safely.
-    void lookForLeave(@Nullable Snapshot snapshot) {
-        if (leaving || leave.askedByForce() == null) {
+    void pollLeave(@Nullable Snapshot snapshot) {
+        if (leaving || leave.isForced() == null) {
             return;
         }
         String against = etcdCheck.whyNot();
@@ -51,37 +51,38 @@ final class OperatorRequests {
         }
         if (against != null) {
             LOG.warn("asked to leave the cluster for good, and stays: {}", against);
-            leave.answer(new OperatorRequest.Answer(false, against));
+            leave.respond(new OperatorRequest.OperatorResponse(false, against));
             return;
         }
         LOG.info("asked to leave the cluster for good");
         leaving = true;
-        PosixKill.Sent _ = PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGTERM);
+        PosixKill.SignalResult _ =
+                PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGTERM);
     }
 
-    void answerLeave(boolean hasLeft) throws InterruptedException {
-        leave.answer(
-                new OperatorRequest.Answer(
+    void respondToLeave(boolean hasLeft) throws InterruptedException {
+        leave.respond(
+                new OperatorRequest.OperatorResponse(
                         hasLeft,
                         hasLeft
                                 ? "it has left its cluster"
                                 : "the others have not let it go in time"));
         // The requesting command runs in this container, which stops when this process exits. The
         // command needs time to read the response first.
-        Thread.sleep(ANSWER_HEARD_WITHIN);
+        Thread.sleep(RESPONSE_PICKUP_TIMEOUT);
     }
 
-    void lookForRecovery() throws InterruptedException {
+    void pollRecovery() throws InterruptedException {
         // An abandoned request must not create a second cluster at a later start.
         Boolean forced =
                 recoverEtcd.isWaitedFor(OperatorRequest.RECOVERY_AWAITED)
-                        ? recoverEtcd.askedByForce()
+                        ? recoverEtcd.isForced()
                         : null;
         if (forced != null) {
             LOG.warn("asked to go on with this node's etcd member alone");
-            OperatorRequest.Answer answer = majorityLost.standAlone(forced);
-            LOG.warn("{}", answer.words());
-            recoverEtcd.answer(answer);
+            OperatorRequest.OperatorResponse answer = majorityLost.standAlone(forced);
+            LOG.warn("{}", answer.message());
+            recoverEtcd.respond(answer);
         }
     }
 }

@@ -29,7 +29,7 @@ final class PatroniFile {
             ContainerSettings settings,
             MemberName name,
             String host,
-            EtcdPlace store,
+            EtcdEndpoints store,
             String user) {
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("scope", settings.node().application());
@@ -59,7 +59,7 @@ final class PatroniFile {
     private static Map<String, Object> postgresql(
             ContainerSettings settings, String host, String user) {
         int port = settings.node().ports().postgres();
-        NodeSettings.Places places = settings.node().places();
+        NodeSettings.NodePaths places = settings.node().places();
         return Map.of(
                 "listen",
                 new HostPort(settings.node().listen(), port).toString(),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Variables {
 
     private static final String FILE_SUFFIX = "_FILE";
-    private static final int HIGHEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private final Map<String, String> environment;
     private final List<String> errors = new ArrayList<>();
@@ -102,7 +102,7 @@ final class Variables {
     }
 
     int port(String name, int absent) {
-        return (int) number(name, absent, 1, HIGHEST_PORT, "a port between 1 and 65535");
+        return (int) number(name, absent, 1, MAX_PORT, "a port between 1 and 65535");
     }
 
     long number(String name, long absent, long least, long most, String expected) {

@@ -62,15 +62,15 @@ final class VolumeFiles implements NodeFiles {
     }
 
     @Override
-    public Memory read() {
+    public StoredCluster read() {
         Path file = directory.resolve(MEMORY);
         try {
             String text = DurableFiles.readOrNull(file);
-            return text == null ? new Memory.None() : new Memory.Known(cluster(text));
+            return text == null ? new StoredCluster.None() : new StoredCluster.Known(cluster(text));
         } catch (JsonProcessingException | IllegalArgumentException torn) {
-            return new Memory.Unreadable(file + " is damaged");
+            return new StoredCluster.Unreadable(file + " is damaged");
         } catch (IOException unreadable) {
-            return new Memory.Unreadable(FileFailure.text(unreadable));
+            return new StoredCluster.Unreadable(FileFailure.text(unreadable));
         }
     }
 

@@ -5,8 +5,8 @@ import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ record VoteHandover(EtcdCluster cluster, ControlStore store, NodeId self, Member
     }
 
     private boolean isVoteNeededByOther() {
-        return cluster.members(REQUEST_TIMEOUT) instanceof Reply.Done<Members>(Members now)
+        return cluster.members(REQUEST_TIMEOUT) instanceof EtcdResult.Done<Members>(Members now)
                 && now.members().size() == 2
                 && now.members().stream().anyMatch(member -> isOwn(member) && !member.learner())
                 && now.members().stream()
@@ -59,7 +59,7 @@ record VoteHandover(EtcdCluster cluster, ControlStore store, NodeId self, Member
     }
 
     private boolean otherLeadsOrMay(Duration waited) {
-        if (!(store.read(REQUEST_TIMEOUT) instanceof ControlStore.Sight.Seen seen)) {
+        if (!(store.read(REQUEST_TIMEOUT) instanceof ControlStore.ClusterReadResult.Seen seen)) {
             return false;
         }
         var leader = seen.view().leader();

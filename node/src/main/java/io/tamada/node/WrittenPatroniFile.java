@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Map;
 
 /// The Patroni configuration file of a container, which the node generates completely.
-final class WrittenPatroniFile implements ConfigurationWriter.Target {
+final class WrittenPatroniFile implements ConfigurationWriter.ConfigurationTarget {
 
     private final ContainerSettings settings;
     private final MemberName name;
-    private final EtcdPlace.Tls tls;
+    private final EtcdEndpoints.EtcdTlsFiles tls;
     private final Map<String, String> environment;
 
     /// @param tls the TLS files for the managed etcd.
     WrittenPatroniFile(
             ContainerSettings settings,
             MemberName name,
-            EtcdPlace.Tls tls,
+            EtcdEndpoints.EtcdTlsFiles tls,
             Map<String, String> environment) {
         this.settings = settings;
         this.name = name;
@@ -40,15 +40,15 @@ final class WrittenPatroniFile implements ConfigurationWriter.Target {
         return renew(
                 host,
                 etcd.isExternal()
-                        ? new EtcdPlace(etcd.hosts(), null)
+                        ? new EtcdEndpoints(etcd.hosts(), null)
                         : nodes(List.of(new HostPort(host, settings.node().ports().etcdClient()))));
     }
 
-    private EtcdPlace nodes(List<HostPort> hosts) {
-        return new EtcdPlace(hosts, tls);
+    private EtcdEndpoints nodes(List<HostPort> hosts) {
+        return new EtcdEndpoints(hosts, tls);
     }
 
-    private SettingsResult renew(String host, EtcdPlace etcd) throws IOException {
+    private SettingsResult renew(String host, EtcdEndpoints etcd) throws IOException {
         DurableFiles.replace(
                 place(settings.configuration()),
                 PatroniFile.render(settings, name, host, etcd, System.getProperty("user.name")));

@@ -54,7 +54,7 @@ class CertificateNameWatchTest {
                     (X509Certificate)
                             CertificateFactory.getInstance("X.509").generateCertificate(in);
             own.verify(
-                    PemFiles.certificates(certificates().authority())
+                    PemFiles.certificates(certificates().caCertificate())
                             .iterator()
                             .next()
                             .getPublicKey());
@@ -69,15 +69,15 @@ class CertificateNameWatchTest {
         NodeCertificates earlier = certificates();
         assertThat(earlier.renewFor(HOST)).isTrue();
         Files.setPosixFilePermissions(
-                earlier.authority(), PosixFilePermissions.fromString("rw-------"));
-        String ca = Files.readString(earlier.authority());
+                earlier.caCertificate(), PosixFilePermissions.fromString("rw-------"));
+        String ca = Files.readString(earlier.caCertificate());
         assertThat(names()).doesNotContain("db1");
 
         startAgent().renew();
 
         assertThat(names()).contains("db1", "db1.example.com", HOST, "localhost");
-        assertThat(earlier.authority()).hasContent(ca);
-        assertThat(Files.getPosixFilePermissions(earlier.authority()))
+        assertThat(earlier.caCertificate()).hasContent(ca);
+        assertThat(Files.getPosixFilePermissions(earlier.caCertificate()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
     }
 

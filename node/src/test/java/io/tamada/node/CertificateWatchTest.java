@@ -26,14 +26,14 @@ class CertificateWatchTest {
         NodeCertificates certificates =
                 new NodeCertificates(
                         directory, new ClusterSecret("correct horse battery", "demo"), () -> now);
-        new CertificateWatch(certificates, () -> heard++).look("10.0.0.1");
+        new CertificateWatch(certificates, () -> heard++).poll("10.0.0.1");
         String first = Files.readString(certificates.identity());
 
-        new CertificateWatch(certificates, () -> heard++).look("10.0.0.1");
+        new CertificateWatch(certificates, () -> heard++).poll("10.0.0.1");
         assertThat(Files.readString(certificates.identity())).isEqualTo(first);
 
         now = now.plus(Duration.ofDays(30));
-        new CertificateWatch(certificates, () -> heard++).look("10.0.0.1");
+        new CertificateWatch(certificates, () -> heard++).poll("10.0.0.1");
         assertThat(Files.readString(certificates.identity())).isNotEqualTo(first);
         assertThat(heard).as("times that PostgreSQL was told").isEqualTo(2);
     }

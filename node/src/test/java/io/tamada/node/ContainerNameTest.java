@@ -9,10 +9,10 @@ class ContainerNameTest {
 
     @Test
     void onlyDockersOwnNameServerKnowsContainers() {
-        assertThat(ContainerName.asksDocker(List.of("search lan", "nameserver 127.0.0.11")))
+        assertThat(ContainerName.usesDockerDns(List.of("search lan", "nameserver 127.0.0.11")))
                 .isTrue();
-        assertThat(ContainerName.asksDocker(List.of("nameserver 127.0.0.1"))).isFalse();
-        assertThat(ContainerName.asksDocker(List.of("nameserver 127.0.0.110"))).isFalse();
+        assertThat(ContainerName.usesDockerDns(List.of("nameserver 127.0.0.1"))).isFalse();
+        assertThat(ContainerName.usesDockerDns(List.of("nameserver 127.0.0.110"))).isFalse();
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,16 +17,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DepartureCheckTest {
 
-    private static final ReadOutcome NOBODY_LEFT = reading(List.of(), List.of());
-    private static final ReadOutcome REMOVED = reading(List.of("db_2"), List.of("db_2"));
+    private static final ReadResult NOBODY_LEFT = reading(List.of(), List.of());
+    private static final ReadResult REMOVED = reading(List.of("db_2"), List.of("db_2"));
 
     @TempDir private Path directory = Path.of("");
 
     private final List<String> actions = new ArrayList<>();
 
-    private static ReadOutcome reading(List<String> left, List<String> removed) {
+    private static ReadResult reading(List<String> left, List<String> removed) {
         Departures departures = new Departures(new TreeSet<>(left), new TreeSet<>(removed));
-        return new ReadOutcome.View(ClusterView.EMPTY.withDepartures(departures), false, false);
+        return new ReadResult.View(ClusterView.EMPTY.withDepartures(departures), false, false);
     }
 
     private DepartureCheck start(boolean isNew) {
@@ -43,8 +43,8 @@ class DepartureCheckTest {
     void aRemovedMachineNeverSeesTheClusterAndDoesNotStartAgain() {
         DepartureCheck check = start(false);
 
-        assertThat(check.checked(REMOVED)).isInstanceOf(ReadOutcome.Unreachable.class);
-        assertThat(check.checked(NOBODY_LEFT)).isInstanceOf(ReadOutcome.Unreachable.class);
+        assertThat(check.checked(REMOVED)).isInstanceOf(ReadResult.Unreachable.class);
+        assertThat(check.checked(NOBODY_LEFT)).isInstanceOf(ReadResult.Unreachable.class);
         assertThat(actions).containsExactly("stop");
         assertThat(new DepartureFiles(directory).whyNotStart())
                 .contains(directory.resolve("leave").toString());
@@ -58,7 +58,7 @@ class DepartureCheckTest {
 
         assertThat(check.checked(REMOVED)).isEqualTo(REMOVED);
         assertThat(check.checked(NOBODY_LEFT)).isEqualTo(NOBODY_LEFT);
-        assertThat(start(false).checked(REMOVED)).isInstanceOf(ReadOutcome.Unreachable.class);
+        assertThat(start(false).checked(REMOVED)).isInstanceOf(ReadResult.Unreachable.class);
         assertThat(actions).containsExactly("stop", "readmit", "stop");
     }
 
@@ -68,7 +68,7 @@ class DepartureCheckTest {
 
         assertThat(check.checked(REMOVED)).isEqualTo(REMOVED);
         assertThat(check.checked(NOBODY_LEFT)).isEqualTo(NOBODY_LEFT);
-        assertThat(check.checked(REMOVED)).isInstanceOf(ReadOutcome.Unreachable.class);
+        assertThat(check.checked(REMOVED)).isInstanceOf(ReadResult.Unreachable.class);
         assertThat(actions).containsExactly("readmit", "stop");
     }
 }

@@ -40,22 +40,22 @@ class NodeEnvironmentTest {
     }
 
     private static ContainerSettings loaded(Map<String, String> environment) {
-        NodeEnvironment.Result result = NodeEnvironment.read(environment);
-        assertThat(result).isInstanceOf(NodeEnvironment.Result.Loaded.class);
-        return ((NodeEnvironment.Result.Loaded) result).settings();
+        NodeEnvironment.EnvironmentResult result = NodeEnvironment.read(environment);
+        assertThat(result).isInstanceOf(NodeEnvironment.EnvironmentResult.Loaded.class);
+        return ((NodeEnvironment.EnvironmentResult.Loaded) result).settings();
     }
 
     private static List<String> errors(Map<String, String> environment) {
-        NodeEnvironment.Result result = NodeEnvironment.read(environment);
-        assertThat(result).isInstanceOf(NodeEnvironment.Result.Refused.class);
-        return ((NodeEnvironment.Result.Refused) result).errors();
+        NodeEnvironment.EnvironmentResult result = NodeEnvironment.read(environment);
+        assertThat(result).isInstanceOf(NodeEnvironment.EnvironmentResult.Refused.class);
+        return ((NodeEnvironment.EnvironmentResult.Refused) result).errors();
     }
 
     @Test
     void twoPasswordsAreEnough() {
         ContainerSettings settings = loaded(LEAST);
         assertThat(settings.node().ports())
-                .isEqualTo(new NodeSettings.Ports(5432, 8008, 2379, 2380));
+                .isEqualTo(new NodeSettings.NodePorts(5432, 8008, 2379, 2380));
         assertThat(settings.node().secret().reveal()).hasSizeGreaterThanOrEqualTo(16);
         assertThat(settings.logins().apiPassword().reveal()).isNotBlank();
         assertThat(settings.toString()).doesNotContain("r$2");
@@ -181,9 +181,10 @@ class NodeEnvironmentTest {
                         settings,
                         new MemberName("node-1"),
                         "2001:db8::1",
-                        new EtcdPlace(
+                        new EtcdEndpoints(
                                 List.of(new HostPort("10.0.0.1", 2379)),
-                                new EtcdPlace.Tls("/tls/authority.pem", "/tls/node.pem")),
+                                new EtcdEndpoints.EtcdTlsFiles(
+                                        "/tls/authority.pem", "/tls/node.pem")),
                         "postgres"));
         SettingsResult result =
                 SettingsReader.read(

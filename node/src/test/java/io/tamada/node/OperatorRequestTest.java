@@ -16,31 +16,33 @@ class OperatorRequestTest {
     void whatIsAskedIsAnsweredAndThenForgotten() throws IOException {
         OperatorRequest operator = OperatorRequest.recoverEtcd(volume);
         OperatorRequest node = OperatorRequest.recoverEtcd(volume);
-        assertThat(node.askedByForce()).isNull();
+        assertThat(node.isForced()).isNull();
 
-        operator.ask(false);
-        assertThat(operator.answer()).isNull();
-        assertThat(node.askedByForce()).isFalse();
+        operator.submit(false);
+        assertThat(operator.respond()).isNull();
+        assertThat(node.isForced()).isFalse();
 
-        node.answer(new OperatorRequest.Answer(false, "etcd answers"));
-        assertThat(node.askedByForce()).isNull();
-        assertThat(operator.answer()).isEqualTo(new OperatorRequest.Answer(false, "etcd answers"));
+        node.respond(new OperatorRequest.OperatorResponse(false, "etcd answers"));
+        assertThat(node.isForced()).isNull();
+        assertThat(operator.respond())
+                .isEqualTo(new OperatorRequest.OperatorResponse(false, "etcd answers"));
 
         operator.forget();
-        operator.ask(true);
-        assertThat(node.askedByForce()).isTrue();
+        operator.submit(true);
+        assertThat(node.isForced()).isTrue();
         operator.forget();
         assertThat(volume).isEmptyDirectory();
     }
 
     @Test
     void whatIsDoneIsKnownAfterARestart() throws IOException {
-        OperatorRequest.leave(volume).ask(false);
-        OperatorRequest.leave(volume).answer(new OperatorRequest.Answer(true, "it has left"));
+        OperatorRequest.leave(volume).submit(false);
+        OperatorRequest.leave(volume)
+                .respond(new OperatorRequest.OperatorResponse(true, "it has left"));
 
-        assertThat(OperatorRequest.leave(volume).answer())
-                .isEqualTo(new OperatorRequest.Answer(true, "it has left"));
-        assertThat(OperatorRequest.recoverEtcd(volume).answer()).isNull();
+        assertThat(OperatorRequest.leave(volume).respond())
+                .isEqualTo(new OperatorRequest.OperatorResponse(true, "it has left"));
+        assertThat(OperatorRequest.recoverEtcd(volume).respond()).isNull();
 
         Files.writeString(volume.resolve("leave"), "has left\n");
         assertThat(OperatorRequest.leave(volume).isDone()).as("by an earlier build").isTrue();

@@ -36,7 +36,7 @@ class VolumeFilesTest {
     @Test
     void whatIsRememberedIsReadBack() {
         VolumeFiles files = new VolumeFiles(volume);
-        assertThat(files.read()).isEqualTo(new NodeFiles.Memory.None());
+        assertThat(files.read()).isEqualTo(new NodeFiles.StoredCluster.None());
         NodeId id = new NodeId("0123456789abcdef0123456789abcdef");
         KnownCluster known =
                 new KnownCluster(
@@ -54,14 +54,17 @@ class VolumeFilesTest {
                                         id, new NodeAddress("10.0.0.1", 8008, 5432, 2379, 2380))),
                         id);
         assertThat(files.write(known)).isTrue();
-        assertThat(new VolumeFiles(volume).read()).isEqualTo(new NodeFiles.Memory.Known(known));
+        assertThat(new VolumeFiles(volume).read())
+                .isEqualTo(new NodeFiles.StoredCluster.Known(known));
     }
 
     @Test
     void aDamagedMemoryIsATraceOfAnEarlierLife() throws Exception {
         Files.writeString(volume.resolve("known-cluster.json"), "{\"cluster\":");
-        assertThat(new VolumeFiles(volume).read()).isInstanceOf(NodeFiles.Memory.Unreadable.class);
+        assertThat(new VolumeFiles(volume).read())
+                .isInstanceOf(NodeFiles.StoredCluster.Unreadable.class);
         Files.writeString(volume.resolve("known-cluster.json"), "{}");
-        assertThat(new VolumeFiles(volume).read()).isInstanceOf(NodeFiles.Memory.Unreadable.class);
+        assertThat(new VolumeFiles(volume).read())
+                .isInstanceOf(NodeFiles.StoredCluster.Unreadable.class);
     }
 }

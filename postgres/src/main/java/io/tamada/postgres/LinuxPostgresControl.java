@@ -5,20 +5,20 @@ import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.postgres.RecoveryProgress;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.switchover.WalRecipients;
 import io.tamada.postgres.config.ConfigurationCheck;
 import io.tamada.postgres.config.LiveConfiguration;
-import io.tamada.postgres.config.LiveConfiguration.Part;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.config.OriginalConfiguration;
 import io.tamada.postgres.config.RestartCheck;
 import io.tamada.postgres.copy.BaseBackup;
-import io.tamada.postgres.copy.BaseBackup.Existing;
-import io.tamada.postgres.copy.Rewind;
+import io.tamada.postgres.copy.BaseBackup.ExistingData;
+import io.tamada.postgres.copy.PgRewind;
 import io.tamada.postgres.copy.ScriptedCopy;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
@@ -29,27 +29,27 @@ import io.tamada.postgres.files.StorageProbe;
 import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.hooks.Callbacks;
 import io.tamada.postgres.hooks.Scripts;
-import io.tamada.postgres.operation.Initdb;
 import io.tamada.postgres.operation.InitdbLeftovers;
-import io.tamada.postgres.operation.OperationRunner;
+import io.tamada.postgres.operation.InitdbRun;
 import io.tamada.postgres.operation.Promotion;
 import io.tamada.postgres.operation.PromotionRequest;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.operation.ServerStart;
 import io.tamada.postgres.operation.ServerStop;
+import io.tamada.postgres.operation.ServerTaskRunner;
 import io.tamada.postgres.operation.StatusChanges;
 import io.tamada.postgres.operation.UnarchivedWal;
-import io.tamada.postgres.server.Inspection;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.LeaderTimelineQuery;
 import io.tamada.postgres.server.OutputWatch;
 import io.tamada.postgres.server.ProgressCounter;
 import io.tamada.postgres.server.ServerCommands;
+import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.server.ServerMonitor;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.StreamProbe;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.slot.SlotCommands;
 import io.tamada.postgres.slot.SlotCopies;
 import java.io.IOException;
@@ -65,9 +65,9 @@ import org.jspecify.annotations.Nullable;
 /// keep what {@link #observe} returns, and operations run on threads of their own.
 public final class LinuxPostgresControl implements PostgresControl, AutoCloseable {
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final InstanceParts instance;
-    private final OperationRunner operations;
+    private final ServerTaskRunner operations;
     private final ServerCommands commands;
     private final SlotCommands slots;
     private final SlotCopies copies;
@@ -83,15 +83,15 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     private final AtomicReference<StopMode> stopMode = new AtomicReference<>(StopMode.FAST);
     private volatile WalRecipients walRecipients = WalRecipients.NONE;
 
-    /// @param board receives every answer of the status query.
+    /// @param probeResults receives every answer of the status query.
     /// @param wake called, by any thread, when something has changed that the loop should see.
     /// @param scripts the user's commands as they are now.
     /// @param restarting whether a restart of the server is ordered and not yet done.
     /// @param covered whether the lease lasts at this moment: asked right before a promotion.
     public LinuxPostgresControl(
-            PostgresSettings settings,
+            InstanceSettings settings,
             TimeSource time,
-            ProbeBoard board,
+            ProbeResultHolder probeResults,
             Runnable wake,
             Supplier<Scripts> scripts,
             BooleanSupplier restarting,
@@ -108,13 +108,12 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         TimelineFiles timelines = new TimelineFiles(settings.dataDirectory());
         ProgressCounter progressCounter = new ProgressCounter();
         this.operations =
-                new OperationRunner(
-                        time, progressCounter, this::operationEnding, this::operationEnded);
+                new ServerTaskRunner(time, progressCounter, this::taskEnding, this::taskEnded);
         ServerMonitor monitor =
                 new ServerMonitor(
                         settings,
                         time,
-                        board,
+                        probeResults,
                         this::seen,
                         directory,
                         processes,
@@ -143,7 +142,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                 new UnarchivedWal(
                         instance, () -> operations.runningKind() != null, commands::configure);
         this.streams = new StreamProbe(instance, wake, commands::synchronize);
-        monitor.askWhileChanging(commands::areUnderWay);
+        monitor.pollWhileChanging(commands::areUnderWay);
         this.copies = new SlotCopies(instance, stopMode, wake);
         this.slots = new SlotCommands(instance, copies);
         this.storage =
@@ -156,7 +155,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     }
 
     private Duration storageInterval() {
-        return instance.monitor().rests() && storage.observe().trouble() == null
+        return instance.monitor().rests() && storage.observe().problem() == null
                 ? StorageProbe.RESTING_INTERVAL
                 : StorageProbe.INTERVAL;
     }
@@ -164,13 +163,13 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     /// Not while a directory is made, copied or repaired, where a file of ours would be in the way,
     /// and not in one that may be another cluster's, which is left alone.
     private boolean mayProbeStorage() {
-        Kind kind = operations.runningKind();
+        TaskKind kind = operations.runningKind();
         return instance.directory().latest()
                         instanceof DataDirectory.Ready(_, _, boolean knownHere, _, _)
                 && knownHere
-                && kind != Kind.INITDB
-                && kind != Kind.CLONE
-                && kind != Kind.REWIND;
+                && kind != TaskKind.INITDB
+                && kind != TaskKind.CLONE
+                && kind != TaskKind.REWIND;
     }
 
     /// Looks at what is there, adopts a server that runs, and begins to watch. Changes nothing
@@ -201,7 +200,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
         OriginalConfiguration.keep(settings);
         promotions.request().recall();
         instance.directory()
-                .begin(() -> !instance.processes().find().isEmpty(), DirectoryWatch.PATIENCE);
+                .begin(() -> !instance.processes().find().isEmpty(), DirectoryWatch.TIMEOUT);
         instance.monitor().start();
         storage.start();
         streams.start();
@@ -253,7 +252,7 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                 recoveryProgress(),
                 copies.known(),
                 promotions.request().isOf(instance.monitor().postmaster()),
-                instance.monitor().shutSince(),
+                instance.monitor().refusingSince(),
                 instance.monitor().loginFailure());
     }
 
@@ -263,35 +262,35 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
                 !instance.directory().isFollower(),
                 instance.configuration().restores(),
                 instance.monitor().isDown()
-                        ? ServerStart.trouble(operations.observe())
-                        : streams.trouble(),
+                        ? ServerStart.problem(operations.observe())
+                        : streams.problem(),
                 streams.remote(),
-                leader.told(),
+                leader.lastResponse(),
                 instance.monitor().applyDelay().value());
     }
 
     @Override
-    public Begun begin(PostgresCommand command) {
+    public SubmitResult begin(PostgresCommand command) {
         return switch (command) {
             case PostgresCommand.Initdb() ->
-                    operations.begin(command, Kind.INITDB, new Initdb(instance)::run);
+                    operations.begin(command, TaskKind.INITDB, new InitdbRun(instance)::run);
             case PostgresCommand.Provision() ->
-                    operations.begin(command, Kind.PROVISION, new RoleProvision(instance)::run);
+                    operations.begin(command, TaskKind.PROVISION, new RoleProvision(instance)::run);
             case PostgresCommand.StartAsPrimary() ->
                     operations.begin(
                             command,
-                            Kind.START_AS_PRIMARY,
-                            new ServerStart(instance, Part.PRIMARY, null)::run);
+                            TaskKind.START_AS_PRIMARY,
+                            new ServerStart(instance, ServerRole.PRIMARY, null)::run);
             case PostgresCommand.StartAsStandby(var upstream) ->
                     operations.begin(
                             command,
-                            Kind.START_AS_STANDBY,
-                            new ServerStart(instance, Part.STANDBY, upstream)::run);
+                            TaskKind.START_AS_STANDBY,
+                            new ServerStart(instance, ServerRole.STANDBY, upstream)::run);
             case PostgresCommand.Stop(StopMode mode) -> stop(command, mode);
             case PostgresCommand.Promote(var timeline) ->
                     operations.begin(
                             command,
-                            Kind.PROMOTE,
+                            TaskKind.PROMOTE,
                             new Promotion(
                                             instance,
                                             timeline,
@@ -302,23 +301,30 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
             case PostgresCommand.Clone(var source, var upstream, var slotOn) ->
                     operations.begin(
                             command,
-                            Kind.CLONE,
-                            new BaseBackup(instance, source, upstream, slotOn, Existing.REFUSED)
+                            TaskKind.CLONE,
+                            new BaseBackup(instance, source, upstream, slotOn, ExistingData.REFUSED)
                                     ::run);
             case PostgresCommand.CopyWithoutLeader() ->
-                    operations.begin(command, Kind.CLONE, new ScriptedCopy(instance)::run);
+                    operations.begin(command, TaskKind.CLONE, new ScriptedCopy(instance)::run);
             case PostgresCommand.WipeAndClone(var source, var upstream, var slotOn) ->
                     operations.begin(
                             command,
-                            Kind.CLONE,
-                            new BaseBackup(instance, source, upstream, slotOn, Existing.MOVED_ASIDE)
+                            TaskKind.CLONE,
+                            new BaseBackup(
+                                            instance,
+                                            source,
+                                            upstream,
+                                            slotOn,
+                                            ExistingData.MOVED_ASIDE)
                                     ::run);
             case PostgresCommand.Rewind(var source, var upstream) ->
                     operations.begin(
-                            command, Kind.REWIND, new Rewind(instance, source, upstream)::run);
+                            command,
+                            TaskKind.REWIND,
+                            new PgRewind(instance, source, upstream)::run);
             case PostgresCommand.Follow follow -> commands.follow(follow);
-            case PostgresCommand.SetSynchronousStandbys(var names, var gate) -> {
-                instance.configuration().synchronize(names, gate);
+            case PostgresCommand.SetSynchronousStandbys(var names, var admission) -> {
+                instance.configuration().synchronize(names, admission);
                 yield commands.synchronize();
             }
             case PostgresCommand.Checkpoint() -> commands.checkpoint();
@@ -329,21 +335,21 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
             case PostgresCommand.CopySlots copy ->
                     operations.begin(
                             command,
-                            Kind.START_AS_STANDBY,
+                            TaskKind.START_AS_STANDBY,
                             operation -> copies.copy(operation, copy));
-            case PostgresCommand.AskSlots(var source) -> copies.ask(source);
-            case PostgresCommand.AskTimeline(var source) -> leader.ask(source);
+            case PostgresCommand.AskSlots(var source) -> copies.query(source);
+            case PostgresCommand.AskTimeline(var source) -> leader.query(source);
         };
     }
 
-    private Begun stop(PostgresCommand command, StopMode mode) {
+    private SubmitResult stop(PostgresCommand command, StopMode mode) {
         synchronized (stopMode) {
             if (!operations.isStopping() || mode == StopMode.IMMEDIATE) {
                 stopMode.set(mode);
             }
             return operations.begin(
                     command,
-                    Kind.STOP,
+                    TaskKind.STOP,
                     new ServerStop(instance, stopMode, this::walRecipients)::run);
         }
     }
@@ -366,18 +372,18 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
 
     private void seen() {
         // The end of a stop follows at once, and a turn before it would only hold that one up.
-        if (operations.runningKind() != Kind.STOP) {
+        if (operations.runningKind() != TaskKind.STOP) {
             wake.run();
         }
         changes.seen();
     }
 
-    private void operationEnding() {
+    private void taskEnding() {
         // A stop has ended also where the disk hangs.
-        instance.directory().refreshWithin(Freshness.EXACT, DirectoryWatch.PATIENCE);
+        instance.directory().refreshWithTimeout(Freshness.EXACT, DirectoryWatch.TIMEOUT);
     }
 
-    private void operationEnded() {
+    private void taskEnded() {
         instance.monitor().poke();
         wake.run();
     }
@@ -403,15 +409,15 @@ public final class LinuxPostgresControl implements PostgresControl, AutoCloseabl
     }
 
     /// The lease was given away because the server cannot be started.
-    public void handedOver() {
-        commands.later("role", instance.callbacks()::handedOver);
+    public void steppedDown() {
+        commands.later("role", instance.callbacks()::steppedDown);
     }
 
-    public Inspection inspection() {
-        return new Inspection(instance);
+    public ServerInspection inspection() {
+        return new ServerInspection(instance);
     }
 
-    public PostgresSettings settings() {
+    public InstanceSettings settings() {
         return settings;
     }
 

@@ -1,12 +1,12 @@
 package io.tamada.postgres;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.postgres.config.DataNeeds;
-import io.tamada.postgres.config.ParameterCheck;
+import io.tamada.postgres.config.DataRequirements;
+import io.tamada.postgres.config.ServerParameterCheck;
 import io.tamada.postgres.config.ServerParameters;
 import io.tamada.postgres.config.StartTrial;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,20 +30,20 @@ public final class LocalParameters {
 
     /// What the data of this machine need and would not get, a sentence for each parameter.
     public static List<String> tooLittle(
-            PostgresSettings settings, ClusterConfig.PostgresPart wanted) throws IOException {
-        return DataNeeds.unmet(settings, wanted);
+            InstanceSettings settings, ClusterConfig.PostgresSection wanted) throws IOException {
+        return DataRequirements.unmet(settings, wanted);
     }
 
     /// Whether there is an instance that this user can look into.
-    public static boolean canBeAsked(PostgresSettings settings) {
+    public static boolean isAvailable(InstanceSettings settings) {
         return Files.isReadable(settings.dataDirectory().resolve("PG_VERSION"));
     }
 
     /// Why no server would start with this, a sentence for each reason.
     public static List<String> whyNoStart(
-            PostgresSettings settings, ClusterConfig.PostgresPart wanted)
+            InstanceSettings settings, ClusterConfig.PostgresSection wanted)
             throws IOException, InterruptedException {
-        return StartTrial.mistakes(
+        return StartTrial.errors(
                 settings,
                 Path.of(System.getProperty("java.io.tmpdir")),
                 wanted,
@@ -52,11 +52,11 @@ public final class LocalParameters {
 
     /// The parameters that the server would not start with, each with its reason.
     public static SortedMap<String, String> refused(
-            PostgresSettings settings, ClusterConfig.PostgresPart wanted)
+            InstanceSettings settings, ClusterConfig.PostgresSection wanted)
             throws IOException, InterruptedException {
         Path scratch = Files.createTempDirectory("tamada-check");
         try {
-            return new ParameterCheck(settings, new StateDirectory(scratch), "check")
+            return new ServerParameterCheck(settings, new StateDirectory(scratch), "check")
                     .refused(ServerParameters.of(settings, wanted, Map.of()).all());
         } finally {
             try (Stream<Path> all = Files.walk(scratch)) {

@@ -22,15 +22,15 @@ public final class MemberQuery {
     private MemberQuery() {}
 
     /// @param password null: what the driver finds in `~/.pgpass`.
-    public record Login(
+    public record QueryLogin(
             String user, @Nullable String password, String database, Map<String, String> tls) {
 
-        public Login {
+        public QueryLogin {
             tls = Map.copyOf(tls);
         }
 
         /// What was not given comes from libpq's variables.
-        public static Login of(
+        public static QueryLogin of(
                 @Nullable String user,
                 @Nullable String password,
                 @Nullable String database,
@@ -45,7 +45,7 @@ public final class MemberQuery {
             tls(tls, "sslrootcert", environment.get("PGSSLROOTCERT"));
             tls(tls, "sslcert", environment.get("PGSSLCERT"));
             tls(tls, "sslkey", environment.get("PGSSLKEY"));
-            return new Login(
+            return new QueryLogin(
                     name,
                     password != null ? password : environment.get("PGPASSWORD"),
                     base == null ? name : base,
@@ -60,22 +60,23 @@ public final class MemberQuery {
     }
 
     /// What came of it.
-    public sealed interface Answer {
+    public sealed interface QueryResult {
 
         /// @param columns none when there is nothing to show.
         /// @param rows numbers, booleans, text and nulls.
-        record Rows(List<String> columns, List<List<@Nullable Object>> rows) implements Answer {}
+        record Rows(List<String> columns, List<List<@Nullable Object>> rows)
+                implements QueryResult {}
 
         /// The server is not in the role that was asked for.
-        record OtherRole() implements Answer {}
+        record OtherRole() implements QueryResult {}
 
         /// @param state SQLSTATE of the server; null when there was no connection.
-        record Failed(@Nullable String state, String message) implements Answer {}
+        record Failed(@Nullable String state, String message) implements QueryResult {}
     }
 
     /// @param inRecovery what the server has to say of itself; null for either.
-    public static Answer ask(
-            String host, int port, Login login, @Nullable Boolean inRecovery, String sql) {
+    public static QueryResult query(
+            String host, int port, QueryLogin login, @Nullable Boolean inRecovery, String sql) {
         Properties properties = new Properties();
         properties.putAll(login.tls());
         properties.setProperty("user", login.user());
@@ -88,14 +89,14 @@ public final class MemberQuery {
         try (Connection connection =
                 Sessions.open(host, Integer.toString(port), login.database(), properties)) {
             if (inRecovery != null && isInRecovery(connection) != inRecovery) {
-                return new Answer.OtherRole();
+                return new QueryResult.OtherRole();
             }
             return last(connection, sql);
         } catch (SQLException failed) {
             String state = failed.getSQLState();
             boolean byServer = state != null && !state.startsWith("08");
             String message = String.valueOf(failed.getMessage()).replace('\n', ' ');
-            return new Answer.Failed(byServer ? state : null, message);
+            return new QueryResult.Failed(byServer ? state : null, message);
         }
     }
 
@@ -108,22 +109,22 @@ public final class MemberQuery {
     }
 
     /// The answer to the last of the statements.
-    private static Answer.Rows last(Connection connection, String sql) throws SQLException {
+    private static QueryResult.Rows last(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            Answer.Rows answer = new Answer.Rows(List.of(), List.of());
+            QueryResult.Rows answer = new QueryResult.Rows(List.of(), List.of());
             boolean rows = statement.execute(sql);
             while (rows || statement.getUpdateCount() >= 0) {
                 answer =
                         rows
                                 ? read(statement.getResultSet())
-                                : new Answer.Rows(List.of(), List.of());
+                                : new QueryResult.Rows(List.of(), List.of());
                 rows = statement.getMoreResults();
             }
             return answer;
         }
     }
 
-    private static Answer.Rows read(ResultSet set) throws SQLException {
+    private static QueryResult.Rows read(ResultSet set) throws SQLException {
         ResultSetMetaData about = set.getMetaData();
         List<String> columns = new ArrayList<>();
         for (int i = 1; i <= about.getColumnCount(); i++) {
@@ -137,7 +138,7 @@ public final class MemberQuery {
             }
             rows.add(row);
         }
-        return new Answer.Rows(columns, rows);
+        return new QueryResult.Rows(columns, rows);
     }
 
     private static @Nullable Object cell(ResultSet set, ResultSetMetaData about, int column)

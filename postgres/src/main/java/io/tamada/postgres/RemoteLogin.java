@@ -17,20 +17,20 @@ public final class RemoteLogin {
 
     private RemoteLogin() {}
 
-    public sealed interface Result {
+    public sealed interface LoginResult {
 
         /// @param major the server's major version.
-        record Accepted(int major) implements Result {}
+        record Accepted(int major) implements LoginResult {}
 
-        record WrongPassword() implements Result {}
+        record WrongPassword() implements LoginResult {}
 
         /// @param isTemporary whether the server is only busy, starting or stopping.
-        record Failed(String reason, boolean isTemporary) implements Result {}
+        record Failed(String reason, boolean isTemporary) implements LoginResult {}
     }
 
     /// @param replication whether to open a physical replication connection, as a standby does.
-    public static Result attempt(
-            HostPort server, MemberQuery.Login login, boolean replication, Duration timeout) {
+    public static LoginResult attempt(
+            HostPort server, MemberQuery.QueryLogin login, boolean replication, Duration timeout) {
         Properties properties = new Properties();
         properties.putAll(login.tls());
         properties.setProperty("user", login.user());
@@ -47,12 +47,12 @@ public final class RemoteLogin {
         String port = Integer.toString(server.port());
         try (Connection connection =
                 Sessions.open(server.host(), port, login.database(), properties)) {
-            return new Result.Accepted(connection.getMetaData().getDatabaseMajorVersion());
+            return new LoginResult.Accepted(connection.getMetaData().getDatabaseMajorVersion());
         } catch (SQLException failure) {
             String state = Objects.requireNonNullElse(failure.getSQLState(), "");
             return state.equals(INVALID_PASSWORD)
-                    ? new Result.WrongPassword()
-                    : new Result.Failed(
+                    ? new LoginResult.WrongPassword()
+                    : new LoginResult.Failed(
                             String.valueOf(failure.getMessage()).replace('\n', ' '),
                             !state.equals(INVALID_AUTHORIZATION)
                                     && !state.startsWith(CONNECTION_EXCEPTION));

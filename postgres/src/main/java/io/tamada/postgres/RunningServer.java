@@ -3,7 +3,7 @@ package io.tamada.postgres;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -39,7 +39,8 @@ public final class RunningServer {
                     + ALWAYS
                     + ")";
 
-    /// Asks for [Facts] as one JSON object. Objects that users have made have oids from 16384 on.
+    /// Asks for [ServerFacts] as one JSON object. Objects that users have made have oids from 16384
+    /// on.
     public static final String FACTS =
             """
             SELECT json_build_object(
@@ -61,8 +62,8 @@ public final class RunningServer {
     private RunningServer() {}
 
     /// What came of a look.
-    public sealed interface Answer {
-        record Failed(String reason) implements Answer {}
+    public sealed interface InspectionResult {
+        record Failed(String reason) implements InspectionResult {}
     }
 
     /// @param settings as the server shows them.
@@ -74,7 +75,7 @@ public final class RunningServer {
     /// @param ident the text of `pg_ident.conf`.
     /// @param slots names of its replication slots.
     /// @param used whether somebody has made a database, a role, a table or a function.
-    public record Facts(
+    public record ServerFacts(
             SortedMap<String, String> settings,
             String programs,
             boolean checksums,
@@ -84,18 +85,19 @@ public final class RunningServer {
             List<String> slots,
             boolean standby,
             boolean used)
-            implements Answer {}
+            implements InspectionResult {}
 
     /// @param words of a connection string: host (a name, or a socket's directory), port, user,
     ///     password, dbname, and those of TLS.
-    public static Answer look(Map<String, String> words) {
+    public static InspectionResult inspect(Map<String, String> words) {
         try (Connection connection = connect(words)) {
             if (!"on".equals(Sessions.one(connection, "SHOW is_superuser"))) {
-                return new Answer.Failed("The provided user does not have superuser privilege");
+                return new InspectionResult.Failed(
+                        "The provided user does not have superuser privilege");
             }
             return facts(text(Sessions.one(connection, FACTS)));
         } catch (SQLException | JsonProcessingException failed) {
-            return new Answer.Failed(String.valueOf(failed.getMessage()));
+            return new InspectionResult.Failed(String.valueOf(failed.getMessage()));
         }
     }
 
@@ -121,13 +123,13 @@ public final class RunningServer {
         return Sessions.open(
                 host,
                 port,
-                words.getOrDefault("dbname", PostgresSettings.LocalAccess.USUAL_DATABASE),
+                words.getOrDefault("dbname", InstanceSettings.LocalAccess.DEFAULT_DATABASE),
                 properties);
     }
 
     /// @param json the answer to [#FACTS].
-    public static Facts facts(String json) throws JsonProcessingException {
-        return new ObjectMapper().readValue(json, Facts.class);
+    public static ServerFacts facts(String json) throws JsonProcessingException {
+        return new ObjectMapper().readValue(json, ServerFacts.class);
     }
 
     private static String text(@Nullable String value) {

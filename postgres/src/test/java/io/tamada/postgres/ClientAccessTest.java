@@ -6,7 +6,7 @@ import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.LoginFailure;
 import io.tamada.core.postgres.LoginFailure.Remedy;
 import io.tamada.core.postgres.PostgresCommand;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixClock;
@@ -35,24 +35,24 @@ class ClientAccessTest {
 
     @TempDir Path root;
 
-    private static LoginFailure awaitFailure(TestNode node) throws InterruptedException {
+    private static LoginFailure awaitFailure(TestInstance node) throws InterruptedException {
         return Objects.requireNonNull(
                 node.await(seen -> seen.loginFailure() != null).loginFailure());
     }
 
-    private static boolean isServing(TestNode node) {
-        return node.board.access().failure() == null
-                && node.board.access().confirmedStatus(CLOCK.now()) != null;
+    private static boolean isServing(TestInstance node) {
+        return node.probeResults.access().failure() == null
+                && node.probeResults.access().confirmedStatus(CLOCK.now()) != null;
     }
 
     @Test
     void lostSharedMemoryIsNoticedAndFixedByARestart() throws Exception {
         // With mmap, the segments are files in the data directory and not in /dev/shm.
-        try (TestNode node =
-                new TestNode(
+        try (TestInstance node =
+                new TestInstance(
                         root,
                         "node-a",
-                        TestNode.parameters(Map.of("dynamic_shared_memory_type", "mmap")))) {
+                        TestInstance.parameters(Map.of("dynamic_shared_memory_type", "mmap")))) {
             node.bootstrap();
             try (DirectoryStream<Path> segments =
                     Files.newDirectoryStream(
@@ -74,7 +74,7 @@ class ClientAccessTest {
 
     @Test
     void aMissingSessionLibraryIsAFailureWithoutARemedyUntilItIsReset() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             try (Connection open = node.connect();
                     Statement statement = open.createStatement()) {
@@ -93,13 +93,13 @@ class ClientAccessTest {
 
     @Test
     void aPrimaryServesClientsWhileOnlyTheStatusQueryIsBlocked() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             try (Connection blocker = node.connect();
                     Statement statement = blocker.createStatement()) {
                 statement.execute("BEGIN; LOCK pg_catalog.pg_stat_wal_receiver");
                 node.await(seen -> seen.status() == null);
-                Monotonic end = CLOCK.now().plus(ProbeBoard.FRESH.multipliedBy(2));
+                Monotonic end = CLOCK.now().plus(ProbeResultHolder.FRESH.multipliedBy(2));
                 LocalPostgres last =
                         node.await(
                                 _ -> {
@@ -120,10 +120,12 @@ class ClientAccessTest {
 
     @Test
     void aStandbyWithoutAFreeConnectionSlotServesItsClients() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
-            a.control.configure(TestNode.config(new TreeMap<>(Map.of("max_connections", "25"))));
-            b.control.configure(TestNode.config(new TreeMap<>(Map.of("max_connections", "25"))));
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
+            a.control.configure(
+                    TestInstance.config(new TreeMap<>(Map.of("max_connections", "25"))));
+            b.control.configure(
+                    TestInstance.config(new TreeMap<>(Map.of("max_connections", "25"))));
             a.bootstrap();
             b.join(a);
             List<Connection> clients = new ArrayList<>(List.of(b.connect()));
@@ -135,7 +137,7 @@ class ClientAccessTest {
                             }
                             return seen.status() == null && isServing(b);
                         });
-                assertThat(Objects.requireNonNull(b.board.latest()).status())
+                assertThat(Objects.requireNonNull(b.probeResults.latest()).status())
                         .as("no old position for an election")
                         .isNull();
             } finally {
@@ -146,7 +148,7 @@ class ClientAccessTest {
         }
     }
 
-    private static void takeEverySlot(TestNode node, List<Connection> clients) {
+    private static void takeEverySlot(TestInstance node, List<Connection> clients) {
         try (Statement statement = clients.getFirst().createStatement()) {
             statement.execute(
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'tamada'");

@@ -6,7 +6,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ public final class InitdbTemplate {
 
     private InitdbTemplate() {}
 
-    public static synchronized void copyInto(PostgresSettings settings) throws Exception {
+    public static synchronized void copyInto(InstanceSettings settings) throws Exception {
         if (root == null) {
             root = make();
         }
@@ -48,7 +48,7 @@ public final class InitdbTemplate {
                                         throw new UncheckedIOException(failure);
                                     }
                                 }));
-        try (TestNode node = new TestNode(made, NAME)) {
+        try (TestInstance node = new TestInstance(made, NAME)) {
             node.succeed(new PostgresCommand.Initdb());
         }
         return made;

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.Role;
-import io.tamada.postgres.settings.PostgresSettings.Roles;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -46,8 +46,8 @@ class InterruptionTest {
 
     @Test
     void aRewindRoleThatMayNotReadFilesIsToldWhatToType() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             diverge(a, b);
             b.query(
                     "REVOKE EXECUTE ON FUNCTION pg_read_binary_file(text, bigint, bigint, boolean)"
@@ -65,16 +65,16 @@ class InterruptionTest {
 
     @Test
     void aWrongRewindPasswordIsNamedAtOnceAndChangesNothing() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             diverge(a, b);
-            Roles right = a.settings.roles();
-            Roles wrong =
-                    new Roles(
+            DatabaseRoles right = a.settings.roles();
+            DatabaseRoles wrong =
+                    new DatabaseRoles(
                             right.superuser(),
                             right.replication(),
-                            Role.of("rewinder", "mistyped"));
-            try (TestNode again = a.successor(TestNode.roles(wrong))) {
+                            DatabaseRole.of("rewinder", "mistyped"));
+            try (TestInstance again = a.successor(TestInstance.roles(wrong))) {
                 assertThat(again.fail(new PostgresCommand.Rewind(b.name, b.upstream())))
                         .contains("\"rewinder\" (postgresql.authentication.rewind)")
                         .contains("password authentication failed")
@@ -90,11 +90,11 @@ class InterruptionTest {
     void aRewindKilledAtAnyMomentIsNeverStartedAndIsCompletedByTheNextOrReplaced()
             throws Exception {
         SplittableRandom random = new SplittableRandom(5);
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             diverge(a, b);
             Path delay = Files.writeString(root.resolve("delay"), NEVER);
-            TestNode victim = a.successor(programs(killedRewind(delay)));
+            TestInstance victim = a.successor(programs(killedRewind(delay)));
             int interrupted = 0;
             // Each kill comes a little later than the one before, counted from when pg_rewind says
             // that it begins to change files.
@@ -102,12 +102,12 @@ class InterruptionTest {
             while (interrupted < KILLED_REWINDS) {
                 Files.writeString(delay, String.format(Locale.ROOT, "%.3f", seconds));
                 seconds += random.nextDouble(2 * LATER_BY_SECONDS);
-                Operation end = victim.run(new PostgresCommand.Rewind(b.name, b.upstream()));
+                ServerTask end = victim.run(new PostgresCommand.Rewind(b.name, b.upstream()));
                 victim = victim.successor(UnaryOperator.identity());
                 DataDirectory left = victim.control.observe().directory();
                 if (left instanceof DataDirectory.Interrupted) {
                     interrupted++;
-                    assertThat(end).isInstanceOf(Operation.Failed.class);
+                    assertThat(end).isInstanceOf(ServerTask.Failed.class);
                     assertThat(victim.fail(new PostgresCommand.StartAsPrimary()))
                             .contains("rewind");
                     assertThat(victim.fail(new PostgresCommand.StartAsStandby(b.upstream())))
@@ -116,7 +116,7 @@ class InterruptionTest {
                             .contains("not empty");
                 } else {
                     assertThat(left).isInstanceOf(DataDirectory.Ready.class);
-                    if (end instanceof Operation.Succeeded) {
+                    if (end instanceof ServerTask.Succeeded) {
                         break;
                     }
                 }
@@ -124,7 +124,7 @@ class InterruptionTest {
             Files.writeString(delay, NEVER);
             assertThat(interrupted).as("kills that came in the middle").isPositive();
             if (victim.run(new PostgresCommand.Rewind(b.name, b.upstream()))
-                    instanceof Operation.Failed(var _, var _, String reason, int _)) {
+                    instanceof ServerTask.Failed(var _, var _, String reason, int _)) {
                 // Killed while it put the source's WAL over the target's own, which the next one
                 // reads: PostgreSQL's manual asks for a new copy then.
                 assertThat(reason).contains("could not find previous WAL record");
@@ -144,8 +144,8 @@ class InterruptionTest {
     /// pg_rewind writes the control file last but for the flush: after that it finds nothing to do.
     @Test
     void aRewindKilledInItsLastFlushIsEndedByTheNextToTheSameTimeline() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             diverge(a, b);
             StateDirectory state = new StateDirectory(a.settings.stateDirectory());
             a.succeed(new PostgresCommand.Rewind(b.name, b.upstream()));
@@ -169,8 +169,8 @@ class InterruptionTest {
     @Test
     void aHalfRewoundDirectoryIsNotWholeBecauseAnotherTimelineHasNothingToRewind()
             throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
@@ -195,22 +195,23 @@ class InterruptionTest {
 
     @Test
     void aKilledBaseBackupIsNeverStartedAndOneWhoseAgentDiedIsEndedByTheNext() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a")) {
+        try (TestInstance a = new TestInstance(root, "node-a")) {
             a.bootstrap();
-            TestNode slow =
-                    new TestNode(root, "node-b", TestNode.basebackup("--no-sync", "--max-rate=1M"));
+            TestInstance slow =
+                    new TestInstance(
+                            root, "node-b", TestInstance.basebackup("--no-sync", "--max-rate=1M"));
             begin(slow, a);
             for (long pid : tools(slow)) {
-                PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+                PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
             }
-            assertThat(slow.ended()).isInstanceOf(Operation.Failed.class);
+            assertThat(slow.ended()).isInstanceOf(ServerTask.Failed.class);
             assertThat(slow.fail(new PostgresCommand.StartAsStandby(a.upstream())))
                     .contains("clone");
 
             begin(slow, a);
             List<Long> orphans = tools(slow);
             assertThat(orphans).isNotEmpty();
-            try (TestNode next = slow.successor(TestNode.basebackup("--no-sync"))) {
+            try (TestInstance next = slow.successor(TestInstance.basebackup("--no-sync"))) {
                 assertThat(next.control.observe().directory())
                         .isEqualTo(new DataDirectory.Interrupted("clone"));
                 assertThat(next.fail(new PostgresCommand.StartAsStandby(a.upstream())))
@@ -229,34 +230,36 @@ class InterruptionTest {
         Path here = Files.createDirectory(root.resolve("space-a"));
         Path there = root.resolve("space=b");
         String mapping = "--tablespace-mapping=" + here + "=" + root.resolve("space\\=b");
-        try (TestNode a = new TestNode(root, "node-a")) {
+        try (TestInstance a = new TestInstance(root, "node-a")) {
             a.bootstrap();
             a.query("CREATE TABLESPACE space LOCATION '" + here + "'");
             a.query(
                     "CREATE TABLE t TABLESPACE space AS"
                             + " SELECT repeat('x', 1000) FROM generate_series(1, 20000)");
-            TestNode slow =
-                    new TestNode(
+            TestInstance slow =
+                    new TestInstance(
                             root,
                             "node-b",
-                            TestNode.basebackup("--no-sync", "--max-rate=1M", mapping));
+                            TestInstance.basebackup("--no-sync", "--max-rate=1M", mapping));
             slow.begin(new PostgresCommand.Clone(a.name, a.upstream()));
             Path log = new StateDirectory(slow.settings.stateDirectory()).toolLog("pg_basebackup");
             slow.await(p -> contains(log, " kB ("));
             for (long pid : tools(slow)) {
-                PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+                PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
             }
-            assertThat(slow.ended()).isInstanceOf(Operation.Failed.class);
+            assertThat(slow.ended()).isInstanceOf(ServerTask.Failed.class);
             assertThat(there).isNotEmptyDirectory();
 
-            try (TestNode next = slow.successor(TestNode.basebackup("--no-sync", mapping))) {
+            try (TestInstance next =
+                    slow.successor(TestInstance.basebackup("--no-sync", mapping))) {
                 next.join(a);
                 assertThat(next.query("SELECT count(*) FROM t")).isEqualTo("20000");
             }
             Path strangers = Files.createDirectory(root.resolve("space-c")).resolve("precious");
             Files.writeString(strangers, "");
             String taken = "--tablespace-mapping=" + here + "=" + root.resolve("space-c");
-            try (TestNode c = new TestNode(root, "node-c", TestNode.basebackup(taken))) {
+            try (TestInstance c =
+                    new TestInstance(root, "node-c", TestInstance.basebackup(taken))) {
                 for (int attempt = 1; attempt <= 2; attempt++) {
                     assertThat(c.fail(new PostgresCommand.Clone(a.name, a.upstream())))
                             .contains("space-c", "not empty");
@@ -277,8 +280,8 @@ class InterruptionTest {
 
     @Test
     void aBackupThatWasRestoredOverABrokenOffCopyIsLeftAlone() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
@@ -297,8 +300,8 @@ class InterruptionTest {
     /// As a volume is mounted, or prepared by a script.
     @Test
     void aCopyGoesIntoADirectoryThatIsThereAndOverADiskForWalThatIsGone() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             Path data = Files.createDirectory(b.settings.dataDirectory());
             Files.createDirectory(data.resolve("lost+found"));
@@ -317,8 +320,8 @@ class InterruptionTest {
 
     @Test
     void aCopyKeepsTheDiskForWal() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
@@ -335,8 +338,8 @@ class InterruptionTest {
 
     @Test
     void whatACopyReplacesIsKeptUntilTheCopyStreams() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
@@ -369,17 +372,17 @@ class InterruptionTest {
                         No space left on device' >&2
                         exit 1
                         """);
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
-            TestNode full = b.successor(programs(bin));
+            TestInstance full = b.successor(programs(bin));
             assertThat(full.fail(new PostgresCommand.WipeAndClone(a.name, a.upstream())))
                     .contains("No space left");
             assertThat(asides("node-b")).as("while nobody tries again").hasSize(1);
 
-            try (TestNode next = full.successor(programs(TestNode.BIN))) {
+            try (TestInstance next = full.successor(programs(TestInstance.BIN))) {
                 next.join(a);
                 assertThat(asides("node-b")).isEmpty();
             }
@@ -398,12 +401,12 @@ class InterruptionTest {
                         "base/pgsql_tmp/1": No space left on device' >&2
                         exit 1
                         """);
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
-            try (TestNode next = b.successor(programs(bin))) {
+            try (TestInstance next = b.successor(programs(bin))) {
                 for (int attempt = 1; attempt <= 2; attempt++) {
                     assertThat(next.fail(new PostgresCommand.WipeAndClone(a.name, a.upstream())))
                             .contains("No space left");
@@ -415,8 +418,8 @@ class InterruptionTest {
 
     @Test
     void nothingIsRemovedForASourceThatIsGoneOrAnotherClusters() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.succeed(new PostgresCommand.Initdb());
             a.succeed(new PostgresCommand.StartAsPrimary());
             a.succeed(new PostgresCommand.Provision());
@@ -433,7 +436,7 @@ class InterruptionTest {
     }
 
     /// `a` has a row that nobody shares and is down; `b` leads on timeline 2.
-    private static void diverge(TestNode a, TestNode b) throws Exception {
+    private static void diverge(TestInstance a, TestInstance b) throws Exception {
         a.bootstrap();
         a.query("CREATE TABLE t (who text)");
         b.join(a);
@@ -446,7 +449,7 @@ class InterruptionTest {
         b.query("INSERT INTO t SELECT 'kept' FROM generate_series(1, 50000)");
     }
 
-    private static void begin(TestNode target, TestNode source) throws Exception {
+    private static void begin(TestInstance target, TestInstance source) throws Exception {
         target.begin(new PostgresCommand.Clone(source.name, source.upstream()));
         // What an interrupted copy has left may be there still when the next one begins.
         target.await(
@@ -455,7 +458,7 @@ class InterruptionTest {
                                 && Files.exists(target.settings.dataDirectory().resolve("base")));
     }
 
-    private static boolean isCopying(TestNode node) {
+    private static boolean isCopying(TestInstance node) {
         try {
             return !tools(node).isEmpty();
         } catch (IOException e) {
@@ -482,13 +485,13 @@ class InterruptionTest {
                 rm "$words"
                 wait $!
                 """
-                        .formatted(delay, TestNode.BIN.resolve("pg_rewind")));
+                        .formatted(delay, TestInstance.BIN.resolve("pg_rewind")));
     }
 
     /// PostgreSQL's programs, with another one in their midst.
     private Path programsWith(String name, String script) throws IOException {
         Path bin = Files.createDirectory(root.resolve("bin"));
-        try (DirectoryStream<Path> programs = Files.newDirectoryStream(TestNode.BIN)) {
+        try (DirectoryStream<Path> programs = Files.newDirectoryStream(TestInstance.BIN)) {
             for (Path program : programs) {
                 if (!program.endsWith(name)) {
                     Files.createSymbolicLink(bin.resolve(program.getFileName()), program);
@@ -500,8 +503,8 @@ class InterruptionTest {
         return bin;
     }
 
-    private static UnaryOperator<PostgresSettings> programs(Path bin) {
-        return s -> s.withBinaries(PostgresSettings.Binaries.in(bin));
+    private static UnaryOperator<InstanceSettings> programs(Path bin) {
+        return s -> s.withBinaries(InstanceSettings.PostgresBinaries.in(bin));
     }
 
     private List<Path> asides(String node) throws IOException {
@@ -512,7 +515,7 @@ class InterruptionTest {
         return found;
     }
 
-    private static List<Long> tools(TestNode node) throws IOException {
+    private static List<Long> tools(TestInstance node) throws IOException {
         List<Long> pids = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path entry : entries) {

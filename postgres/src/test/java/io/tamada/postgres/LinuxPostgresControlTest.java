@@ -7,10 +7,10 @@ import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -19,12 +19,12 @@ import io.tamada.postgres.config.OriginalConfiguration;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceProcesses;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.Bootstrap;
-import io.tamada.postgres.settings.PostgresSettings.BootstrapUser;
-import io.tamada.postgres.settings.PostgresSettings.LocalAccess;
-import io.tamada.postgres.settings.PostgresSettings.Role;
-import io.tamada.postgres.settings.PostgresSettings.Roles;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.Bootstrap;
+import io.tamada.postgres.settings.InstanceSettings.BootstrapUser;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
+import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -54,7 +54,7 @@ class LinuxPostgresControlTest {
 
     @Test
     void aNewInstanceStartsIsProvisionedAndAnswers() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             assertThat(node.control.observe().directory()).isEqualTo(new DataDirectory.Empty());
             assertThat(node.control.observe().isDown()).isTrue();
             node.succeed(new PostgresCommand.Initdb());
@@ -76,7 +76,7 @@ class LinuxPostgresControlTest {
                                 assertThat(ready.knownHere()).isTrue();
                                 assertThat(ready.standbySignal()).isFalse();
                             });
-            assertThat(Objects.requireNonNull(node.board.latest()).status()).isNotNull();
+            assertThat(Objects.requireNonNull(node.probeResults.latest()).status()).isNotNull();
             assertThat(
                             node.query(
                                     "SELECT string_agg(rolname, ',' ORDER BY rolname) FROM pg_roles"
@@ -90,30 +90,30 @@ class LinuxPostgresControlTest {
 
     @Test
     void aConfigurationIsCheckedByTheServersOwnProgram() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("work_mem", "6MB");
             assertThat(
                             node.control
                                     .configurationCheck()
-                                    .refused(TestNode.config(parameters).postgres()))
+                                    .refused(TestInstance.config(parameters).postgres()))
                     .isEmpty();
             parameters.put("work_mem", "none");
             assertThat(
                             node.control
                                     .configurationCheck()
-                                    .refused(TestNode.config(parameters).postgres()))
+                                    .refused(TestInstance.config(parameters).postgres()))
                     .containsOnlyKeys("work_mem");
         }
     }
 
     @Test
     void aPrimaryThatHasNoPlaceForTheAgentLives() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             TreeMap<String, String> few = new TreeMap<>();
             few.put("max_connections", "8");
-            node.control.configure(TestNode.config(few));
+            node.control.configure(TestInstance.config(few));
             node.bootstrap();
             List<Connection> clients = new ArrayList<>();
             try {
@@ -125,7 +125,7 @@ class LinuxPostgresControlTest {
                     takeEveryPlace(node, clients);
                     seen = node.control.observe();
                 }
-                assertThat(Objects.requireNonNull(node.board.latest()).status())
+                assertThat(Objects.requireNonNull(node.probeResults.latest()).status())
                         .as("what /primary is answered from")
                         .isNotNull();
             } finally {
@@ -142,7 +142,8 @@ class LinuxPostgresControlTest {
     }
 
     /// Also the agent's own.
-    private static void takeEveryPlace(TestNode node, List<Connection> clients) throws Exception {
+    private static void takeEveryPlace(TestInstance node, List<Connection> clients)
+            throws Exception {
         try (Statement first = clients.getFirst().createStatement()) {
             first.execute(
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
@@ -160,7 +161,7 @@ class LinuxPostgresControlTest {
 
     @Test
     void aPostmasterThatDiesIsDownOnlyWhenItsBusyBackendIsGoneToo() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             Thread busy = busyBackend(node);
             long backend = awaitBusyBackend(node);
@@ -171,7 +172,7 @@ class LinuxPostgresControlTest {
 
             assertThat(InstanceProcesses.isAlive(backend)).isFalse();
             assertThat(node.control.processes().find()).isEmpty();
-            assertThat(Objects.requireNonNull(node.board.latest()).state())
+            assertThat(Objects.requireNonNull(node.probeResults.latest()).state())
                     .isEqualTo(MemberState.CRASHED);
             busy.join();
             node.succeed(new PostgresCommand.StartAsPrimary());
@@ -181,7 +182,7 @@ class LinuxPostgresControlTest {
 
     @Test
     void everyProcessOfAnInstanceCanBeKilledAtOnce() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             Thread busy = busyBackend(node);
             awaitBusyBackend(node);
@@ -198,13 +199,13 @@ class LinuxPostgresControlTest {
 
     @Test
     void aServerThatRunsAlreadyIsAdoptedAndItsExitIsSeen() throws Exception {
-        TestNode first = new TestNode(root, "node-a");
+        TestInstance first = new TestInstance(root, "node-a");
         first.bootstrap();
         first.succeed(new PostgresCommand.Stop(StopMode.FAST));
         Path log = root.resolve("pg_ctl.log");
         Process ctl =
                 new ProcessBuilder(
-                                TestNode.BIN.resolve("pg_ctl").toString(),
+                                TestInstance.BIN.resolve("pg_ctl").toString(),
                                 "-D",
                                 first.settings.dataDirectory().toString(),
                                 "-l",
@@ -215,7 +216,7 @@ class LinuxPostgresControlTest {
                         .start();
         assertThat(ctl.waitFor()).isZero();
 
-        try (TestNode second = first.successor(UnaryOperator.identity())) {
+        try (TestInstance second = first.successor(UnaryOperator.identity())) {
             long pid = postmaster(second);
             second.awaitStatus(s -> !s.inRecovery());
             second.succeed(new PostgresCommand.StartAsPrimary());
@@ -230,7 +231,7 @@ class LinuxPostgresControlTest {
 
     @Test
     void aPromotedStandbyHasANewTimelineAHistoryAndSoonACheckpoint() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             node.succeed(new PostgresCommand.Stop(StopMode.FAST));
             node.succeed(new PostgresCommand.StartAsStandby(null));
@@ -253,7 +254,7 @@ class LinuxPostgresControlTest {
 
     @Test
     void aFastStopThatHangsIsMadeImmediate() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             PosixKill.signal(postmaster(node), PosixKill.SIGSTOP);
             node.begin(new PostgresCommand.Stop(StopMode.FAST));
@@ -261,7 +262,7 @@ class LinuxPostgresControlTest {
 
             node.begin(new PostgresCommand.Stop(StopMode.IMMEDIATE));
 
-            assertThat(node.ended()).isInstanceOf(Operation.Succeeded.class);
+            assertThat(node.ended()).isInstanceOf(ServerTask.Succeeded.class);
             assertThat(node.control.observe().isDown()).isTrue();
             assertThat(node.control.processes().find()).isEmpty();
         }
@@ -270,7 +271,7 @@ class LinuxPostgresControlTest {
     /// `SlowStop` in the core tells the two parts of a stop apart by this.
     @Test
     void theControlFileTellsWhetherAStopWaitsForASessionOrForAStandby() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             try (Connection stopped = node.connect();
                     Connection other = node.connect();
@@ -287,7 +288,7 @@ class LinuxPostgresControlTest {
                 LocalPostgres seen = node.await(p -> state(p) == ControlState.SHUT_DOWN);
                 assertThat(seen.isDown()).isFalse();
             }
-            assertThat(node.ended()).isInstanceOf(Operation.Succeeded.class);
+            assertThat(node.ended()).isInstanceOf(ServerTask.Succeeded.class);
         }
     }
 
@@ -297,7 +298,7 @@ class LinuxPostgresControlTest {
     }
 
     /// It takes what little WAL there is from now on, and never says how far it has come.
-    private static Connection silentStandby(TestNode node) throws SQLException {
+    private static Connection silentStandby(TestInstance node) throws SQLException {
         String end = node.query("SELECT pg_current_wal_flush_lsn()");
         Properties properties = new Properties();
         properties.setProperty("user", "replicator");
@@ -342,11 +343,11 @@ class LinuxPostgresControlTest {
         TreeMap<String, String> loud = new TreeMap<>();
         loud.put("log_statement", "all");
         loud.put("log_min_duration_statement", "0");
-        try (TestNode node =
-                new TestNode(
+        try (TestInstance node =
+                new TestInstance(
                         root,
                         "node-a",
-                        s -> TestNode.parameters(loud).apply(s).withBootstrap(bootstrap))) {
+                        s -> TestInstance.parameters(loud).apply(s).withBootstrap(bootstrap))) {
             node.bootstrap();
             node.succeed(new PostgresCommand.Provision());
 
@@ -368,8 +369,8 @@ class LinuxPostgresControlTest {
 
     @Test
     void theUnixSocketServesWhereTcpIsClosed() throws Exception {
-        try (TestNode node =
-                new TestNode(root, "node-a", s -> s.withLocalAccess(LocalAccess.UNIX_SOCKET))) {
+        try (TestInstance node =
+                new TestInstance(root, "node-a", s -> s.withLocalAccess(LocalAccess.UNIX_SOCKET))) {
             node.succeed(new PostgresCommand.Initdb());
             Files.writeString(
                     node.settings.dataDirectory().resolve("pg_hba.conf"), "local all all trust\n");
@@ -381,14 +382,14 @@ class LinuxPostgresControlTest {
     @Test
     void aFileOfTheUsersStandsInForTheOriginalAndGivesWayToWhatIsManaged() throws Exception {
         Path custom = Files.writeString(root.resolve("it's.conf"), "work_mem = 3MB\nport = 1\n");
-        try (TestNode node = new TestNode(root, "node-a")) {
-            node.control.configure(TestNode.config(Map.of(), custom.toString()));
+        try (TestInstance node = new TestInstance(root, "node-a")) {
+            node.control.configure(TestInstance.config(Map.of(), custom.toString()));
             node.bootstrap();
             assertThat(node.query("SHOW work_mem")).isEqualTo("3MB");
             Files.writeString(custom, "work_mem = 5MB\n");
             node.query("SELECT pg_reload_conf()");
             node.await(_ -> "5MB".equals(shown(node)));
-            node.control.configure(TestNode.config(new TreeMap<>()));
+            node.control.configure(TestInstance.config(new TreeMap<>()));
             node.await(_ -> "4MB".equals(shown(node)));
         }
     }
@@ -400,7 +401,8 @@ class LinuxPostgresControlTest {
         TreeMap<String, String> places =
                 new TreeMap<>(Map.of("unix_socket_directories", sockets.toString()));
         Process other = new ProcessBuilder("sleep", "600").start();
-        try (TestNode node = new TestNode(root, "node-a", TestNode.parameters(places))) {
+        try (TestInstance node =
+                new TestInstance(root, "node-a", TestInstance.parameters(places))) {
             node.bootstrap();
             node.succeed(new PostgresCommand.Stop(StopMode.FAST));
             Files.delete(sockets);
@@ -420,12 +422,12 @@ class LinuxPostgresControlTest {
     /// It writes on until it notices, for up to a minute.
     @Test
     void aServerWhoseLockFileIsGoneIsNotTakenForDown() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             long server = postmaster(node);
             node.control.close();
             Files.delete(node.settings.dataDirectory().resolve("postmaster.pid"));
-            try (TestNode next = node.successor(UnaryOperator.identity())) {
+            try (TestInstance next = node.successor(UnaryOperator.identity())) {
                 assertThat(next.control.observe().isDown()).isFalse();
                 next.succeed(new PostgresCommand.Stop(StopMode.IMMEDIATE));
                 assertThat(ProcessHandle.of(server).map(ProcessHandle::isAlive).orElse(false))
@@ -436,8 +438,8 @@ class LinuxPostgresControlTest {
 
     @Test
     void aDatabaseThatIsNotThereYetIsNoReasonToStayOutside() throws Exception {
-        try (TestNode node =
-                new TestNode(
+        try (TestInstance node =
+                new TestInstance(
                         root,
                         "node-a",
                         s -> s.withLocalAccess(new LocalAccess(false, false, "ops")))) {
@@ -457,11 +459,11 @@ class LinuxPostgresControlTest {
         }
     }
 
-    private static String shown(TestNode node) {
+    private static String shown(TestInstance node) {
         return one(node, "SHOW work_mem");
     }
 
-    private static String one(TestNode node, String question) {
+    private static String one(TestInstance node, String question) {
         try {
             return node.query(question);
         } catch (SQLException failure) {
@@ -477,13 +479,13 @@ class LinuxPostgresControlTest {
         for (String program : List.of("postgres", "initdb", "pg_controldata")) {
             Files.createSymbolicLink(
                     bin.resolve(names.getOrDefault(program, program)),
-                    TestNode.BIN.resolve(program));
+                    TestInstance.BIN.resolve(program));
         }
-        try (TestNode node =
-                new TestNode(
+        try (TestInstance node =
+                new TestInstance(
                         root,
                         "node-a",
-                        s -> s.withBinaries(new PostgresSettings.Binaries(bin, names)))) {
+                        s -> s.withBinaries(new InstanceSettings.PostgresBinaries(bin, names)))) {
             node.succeed(new PostgresCommand.Initdb());
             node.succeed(new PostgresCommand.StartAsPrimary());
             node.succeed(new PostgresCommand.Provision());
@@ -493,21 +495,21 @@ class LinuxPostgresControlTest {
 
     @Test
     void aRefusedSuperuserIsNamedWithTheReason() throws Exception {
-        TestNode first = new TestNode(root, "node-a");
+        TestInstance first = new TestInstance(root, "node-a");
         first.bootstrap();
-        Roles wrong =
-                new Roles(
-                        Role.of("postgres", "mistyped"),
+        DatabaseRoles wrong =
+                new DatabaseRoles(
+                        DatabaseRole.of("postgres", "mistyped"),
                         first.settings.roles().replication(),
                         null);
-        try (TestNode second = first.successor(TestNode.roles(wrong))) {
+        try (TestInstance second = first.successor(TestInstance.roles(wrong))) {
             second.begin(new PostgresCommand.StartAsPrimary());
             LocalPostgres seen =
                     second.await(
                             p ->
-                                    p.operation() instanceof Operation.Running running
+                                    p.task() instanceof ServerTask.Running running
                                             && running.progress().contains("refuses"));
-            assertThat(((Operation.Running) seen.operation()).progress())
+            assertThat(((ServerTask.Running) seen.task()).progress())
                     .contains("\"postgres\" (postgresql.authentication.superuser)")
                     .contains("password authentication failed")
                     .doesNotContain("mistyped");
@@ -528,7 +530,8 @@ class LinuxPostgresControlTest {
 
         Files.writeString(stranger.resolve("PG_VERSION"), "9.6\n");
         assertThat(refusal(stranger)).contains("made by PostgreSQL 9.6").contains("pg_upgrade");
-        try (TestNode node = new TestNode(root, "node-b", s -> s.withDataDirectory(stranger))) {
+        try (TestInstance node =
+                new TestInstance(root, "node-b", s -> s.withDataDirectory(stranger))) {
             assertThat(node.fail(new PostgresCommand.Initdb())).contains("not empty");
             assertThat(stranger.resolve("letter.txt")).exists();
         }
@@ -537,7 +540,7 @@ class LinuxPostgresControlTest {
     /// Debian keeps it elsewhere. On empty files the server would let nobody in.
     @Test
     void aServerWhoseConfigurationIsNotWhereItIsLookedForIsNotTakenUp() throws Exception {
-        PostgresSettings settings = TestNode.settings(root, "node-a", 1);
+        InstanceSettings settings = TestInstance.settings(root, "node-a", 1);
         InitdbTemplate.copyInto(settings);
         StateDirectory state = new StateDirectory(settings.stateDirectory());
         assertThat(OriginalConfiguration.whyIncomplete(settings, state)).isNull();
@@ -547,14 +550,15 @@ class LinuxPostgresControlTest {
     }
 
     private String refusal(Path directory) throws Exception {
-        try (TestNode node = new TestNode(root, "node-a", s -> s.withDataDirectory(directory))) {
+        try (TestInstance node =
+                new TestInstance(root, "node-a", s -> s.withDataDirectory(directory))) {
             return ((DataDirectory.Unusable) node.control.observe().directory()).reason();
         }
     }
 
     @Test
     void aFailedStartSaysTheServersLastWords() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.succeed(new PostgresCommand.Initdb());
             Files.writeString(
                     node.settings.dataDirectory().resolve("postgresql.base.conf"),
@@ -562,17 +566,16 @@ class LinuxPostgresControlTest {
 
             assertThat(node.fail(new PostgresCommand.StartAsPrimary())).contains("work_mem");
             node.fail(new PostgresCommand.StartAsPrimary());
-            assertThat(((Operation.Failed) node.control.observe().operation()).attempt())
-                    .isEqualTo(2);
+            assertThat(((ServerTask.Failed) node.control.observe().task()).attempt()).isEqualTo(2);
         }
     }
 
-    static long postmaster(TestNode node) throws Exception {
+    static long postmaster(TestInstance node) throws Exception {
         return Objects.requireNonNull(PostmasterPid.read(node.settings.dataDirectory())).pid();
     }
 
     /// A backend that computes and never looks up.
-    private static Thread busyBackend(TestNode node) {
+    private static Thread busyBackend(TestInstance node) {
         return Thread.ofVirtual()
                 .start(
                         () -> {
@@ -585,7 +588,7 @@ class LinuxPostgresControlTest {
                         });
     }
 
-    private static long awaitBusyBackend(TestNode node) throws Exception {
+    private static long awaitBusyBackend(TestInstance node) throws Exception {
         String pid = "";
         for (int attempt = 0; attempt < 500 && pid.isEmpty(); attempt++) {
             pid =

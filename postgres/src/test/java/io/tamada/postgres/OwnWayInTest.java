@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixClock;
-import io.tamada.postgres.settings.PostgresSettings.LocalAccess;
-import io.tamada.postgres.settings.PostgresSettings.Role;
-import io.tamada.postgres.settings.PostgresSettings.Roles;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
+import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -45,8 +45,8 @@ class OwnWayInTest {
 
     @Test
     void whatUsersSetForTheirSessionsDoesNotHoldForTheAgents() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode standby = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance standby = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             makeAnotherSuperuser(primary);
             try (Connection connection = primary.connect();
@@ -85,23 +85,25 @@ class OwnWayInTest {
 
     @Test
     void neitherALostSocketNorAForgetfulHbaShutsTheAgentOut() throws Exception {
-        try (TestNode node =
-                new TestNode(root, "node-a", s -> s.withLocalAccess(LocalAccess.UNIX_SOCKET))) {
+        try (TestInstance node =
+                new TestInstance(root, "node-a", s -> s.withLocalAccess(LocalAccess.UNIX_SOCKET))) {
             node.bootstrap();
             makeAnotherSuperuser(node);
             Files.delete(root.resolve(".s.PGSQL." + node.settings.listen().port()));
             reconnected(node);
 
             node.control.configure(hba("host app app 10.0.0.0/8 scram-sha-256"));
-            node.await(_ -> isShutOut(node));
+            node.await(_ -> isLockedOut(node));
             node.succeed(new PostgresCommand.Stop(StopMode.FAST));
             node.succeed(new PostgresCommand.StartAsPrimary());
-            assertThat(isShutOut(node)).as("the agent alone is let in").isTrue();
+            assertThat(isLockedOut(node)).as("the agent alone is let in").isTrue();
 
             // Without a password there is no way of its own, but a better file always helps.
-            Roles roles = node.settings.roles();
-            Roles bare = new Roles(Role.of("postgres", null), roles.replication(), roles.rewind());
-            try (TestNode next = node.successor(TestNode.roles(bare))) {
+            DatabaseRoles roles = node.settings.roles();
+            DatabaseRoles bare =
+                    new DatabaseRoles(
+                            DatabaseRole.of("postgres", null), roles.replication(), roles.rewind());
+            try (TestInstance next = node.successor(TestInstance.roles(bare))) {
                 next.control.configure(hba("host app app 10.0.0.0/8 scram-sha-256"));
                 assertThat(next.control.observe().status()).isNull();
                 next.control.configure(hba("local all all trust", "host all all samehost trust"));
@@ -110,11 +112,11 @@ class OwnWayInTest {
         }
     }
 
-    private static void makeAnotherSuperuser(TestNode node) throws SQLException {
+    private static void makeAnotherSuperuser(TestInstance node) throws SQLException {
         node.query("CREATE ROLE dba SUPERUSER LOGIN PASSWORD 'dba'");
     }
 
-    private static void asAnother(TestNode node, String sql) throws SQLException {
+    private static void asAnother(TestInstance node, String sql) throws SQLException {
         String template = "jdbc:postgresql://127.0.0.1:" + node.settings.listen().port();
         try (Connection connection =
                         DriverManager.getConnection(template + "/template1", "dba", "dba");
@@ -124,7 +126,7 @@ class OwnWayInTest {
     }
 
     /// What the server says to a session that the agent has opened since.
-    private static ServerStatus reconnected(TestNode node) throws Exception {
+    private static ServerStatus reconnected(TestInstance node) throws Exception {
         asAnother(
                 node,
                 "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity"
@@ -133,7 +135,7 @@ class OwnWayInTest {
         return node.awaitStatus(status -> status.askedAt().compareTo(ended) > 0);
     }
 
-    private static boolean isShutOut(TestNode node) {
+    private static boolean isLockedOut(TestInstance node) {
         try (Connection connection = node.connect()) {
             return connection.isClosed();
         } catch (SQLException refused) {
@@ -143,6 +145,6 @@ class OwnWayInTest {
 
     private static ClusterConfig hba(String... lines) {
         return ClusterConfig.DEFAULTS.withPostgres(
-                PostgresPart.DEFAULTS.withUsePgRewind(true).withHba(List.of(lines)));
+                PostgresSection.DEFAULTS.withUsePgRewind(true).withHba(List.of(lines)));
     }
 }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.os.PosixKill;
@@ -27,22 +27,23 @@ class RecoveryProgressTest {
 
     @TempDir Path root;
 
-    private static RecoveryProgress recoveryProgress(TestNode node) {
+    private static RecoveryProgress recoveryProgress(TestInstance node) {
         return node.control.observe().recoveryProgress();
     }
 
-    private static Trouble awaitTrouble(TestNode node, Trouble.Kind kind) throws Exception {
-        node.await(p -> p.recoveryProgress().hasTrouble(kind));
-        return Objects.requireNonNull(recoveryProgress(node).trouble());
+    private static RecoveryProblem awaitTrouble(TestInstance node, RecoveryProblem.ProblemKind kind)
+            throws Exception {
+        node.await(p -> p.recoveryProgress().hasProblem(kind));
+        return Objects.requireNonNull(recoveryProgress(node).problem());
     }
 
     @Test
     void aStandbyIsToldThatItsWalIsGoneAndThenThatItIsThereAgain() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
-            assertThat(recoveryProgress(b).trouble()).isNull();
+            assertThat(recoveryProgress(b).problem()).isNull();
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
             a.begin(new PostgresCommand.DropSlot("node_b"));
             a.awaitStatus(s -> s.slots().isEmpty());
@@ -55,7 +56,7 @@ class RecoveryProgressTest {
             a.begin(new PostgresCommand.CreateSlot("node_b"));
             b.succeed(new PostgresCommand.StartAsStandby(a.upstream()));
 
-            assertThat(awaitTrouble(b, Trouble.Kind.WAL_REMOVED).reason())
+            assertThat(awaitTrouble(b, RecoveryProblem.ProblemKind.WAL_REMOVED).reason())
                     .contains("has already been removed");
             assertThat(recoveryProgress(b).hasLed()).isFalse();
 
@@ -63,20 +64,20 @@ class RecoveryProgressTest {
             b.succeed(new PostgresCommand.WipeAndClone(a.name, a.upstream()));
             b.succeed(new PostgresCommand.StartAsStandby(a.upstream()));
             b.awaitStatus(ServerStatus::streaming);
-            b.await(p -> p.recoveryProgress().trouble() == null);
+            b.await(p -> p.recoveryProgress().problem() == null);
         }
     }
 
     @Test
     void aChangedReplicationPasswordIsNamed() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             a.query("ALTER ROLE replicator PASSWORD 'another'");
             a.query("SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
 
-            assertThat(awaitTrouble(b, Trouble.Kind.OTHER).reason())
+            assertThat(awaitTrouble(b, RecoveryProblem.ProblemKind.OTHER).reason())
                     .contains("\"replicator\" (postgresql.authentication.replication)")
                     .contains("password authentication failed");
         }
@@ -84,8 +85,8 @@ class RecoveryProgressTest {
 
     @Test
     void aDirectoryIsAFollowersFromItsCopyOrRewindUntilItsServerMayBeAPrimary() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             assertThat(recoveryProgress(a).hasLed()).isTrue();
             b.join(a);
@@ -102,38 +103,40 @@ class RecoveryProgressTest {
 
     @Test
     void aServerWhoseRecoveryFailsIsToldFromOneWithAWrongParameter() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.succeed(new PostgresCommand.Clone(a.name, a.upstream()));
             Path label = b.settings.dataDirectory().resolve("backup_label");
             String right = Files.readString(label);
             Files.writeString(label, "nothing that a backup would leave\n");
             b.fail(new PostgresCommand.StartAsStandby(a.upstream()));
-            assertThat(awaitTrouble(b, Trouble.Kind.RECOVERY_FAILS).reason())
+            assertThat(awaitTrouble(b, RecoveryProblem.ProblemKind.RECOVERY_FAILS).reason())
                     .contains("backup_label");
             Files.writeString(label, right);
             Files.writeString(
                     b.settings.dataDirectory().resolve("postgresql.base.conf"),
                     "shared_preload_libraries = 'no_such_library'\n");
             b.fail(new PostgresCommand.StartAsStandby(a.upstream()));
-            assertThat(awaitTrouble(b, Trouble.Kind.OTHER).reason()).contains("no_such_library");
+            assertThat(awaitTrouble(b, RecoveryProblem.ProblemKind.OTHER).reason())
+                    .contains("no_such_library");
         }
     }
 
     @Test
     void theOdometerMovesWhileACopyGrowsAndStandsWhileItIsHeldUp() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a")) {
+        try (TestInstance a = new TestInstance(root, "node-a")) {
             a.bootstrap();
-            TestNode slow =
-                    new TestNode(root, "node-b", TestNode.basebackup("--no-sync", "--max-rate=2M"));
+            TestInstance slow =
+                    new TestInstance(
+                            root, "node-b", TestInstance.basebackup("--no-sync", "--max-rate=2M"));
             slow.begin(new PostgresCommand.Clone(a.name, a.upstream()));
             slow.await(p -> Files.exists(slow.settings.dataDirectory().resolve("base")));
             long first = recoveryProgress(slow).progressCounter();
             slow.await(p -> p.recoveryProgress().progressCounter() > first + 1);
 
             for (long pid : a.control.processes().find()) {
-                PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGSTOP);
+                PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGSTOP);
             }
             try {
                 long[] last = {recoveryProgress(slow).progressCounter(), System.nanoTime()};
@@ -147,11 +150,10 @@ class RecoveryProgressTest {
                             // Three looks without a change.
                             return System.nanoTime() - last[1] > 3_500_000_000L;
                         });
-                assertThat(slow.control.observe().operation())
-                        .isInstanceOf(Operation.Running.class);
+                assertThat(slow.control.observe().task()).isInstanceOf(ServerTask.Running.class);
             } finally {
                 for (long pid : a.control.processes().find()) {
-                    PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGCONT);
+                    PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGCONT);
                 }
             }
             slow.succeed(new PostgresCommand.Stop(StopMode.IMMEDIATE));

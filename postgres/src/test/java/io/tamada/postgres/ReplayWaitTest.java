@@ -25,18 +25,20 @@ class ReplayWaitTest {
 
     @Test
     void aPauseAConflictAndAnApplyDelayAreRecognized() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b =
-                        new TestNode(
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b =
+                        new TestInstance(
                                 root,
                                 "node-b",
-                                TestNode.parameters(Map.of("max_standby_streaming_delay", "-1")))) {
+                                TestInstance.parameters(
+                                        Map.of("max_standby_streaming_delay", "-1")))) {
             a.bootstrap();
             a.query("CREATE TABLE t AS SELECT 1 AS n");
             b.join(a);
 
             b.query("SELECT pg_wal_replay_pause()");
-            b.control.configure(TestNode.config(new TreeMap<>(Map.of("max_connections", "200"))));
+            b.control.configure(
+                    TestInstance.config(new TreeMap<>(Map.of("max_connections", "200"))));
             ServerStatus paused = b.awaitStatus(s -> s.replayPaused() && s.pendingRestart());
             assertThat(paused.replayWait()).isEqualTo(ReplayWait.PAUSE);
             assertThat(paused.whyReplayWaits()).as("a reason to restart").isNull();

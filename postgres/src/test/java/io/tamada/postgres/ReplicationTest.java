@@ -7,10 +7,10 @@ import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -19,8 +19,8 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings.Role;
-import io.tamada.postgres.settings.PostgresSettings.Roles;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -40,8 +40,8 @@ class ReplicationTest {
 
     @Test
     void aCloneStreamsThroughItsOwnSlotAndIsAMember() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             // It had begun to create the cluster as well, and its claim ran out meanwhile.
             b.succeed(new PostgresCommand.Initdb());
@@ -79,12 +79,12 @@ class ReplicationTest {
 
     @Test
     void aCopyIsCompressedOnItsWayAndMadeByOptionsThatItsProgramsKnow() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a")) {
-            Role plain = a.settings.roles().replication();
-            Roles roles =
-                    new Roles(
+        try (TestInstance a = new TestInstance(root, "node-a")) {
+            DatabaseRole plain = a.settings.roles().replication();
+            DatabaseRoles roles =
+                    new DatabaseRoles(
                             a.settings.roles().superuser(),
-                            new Role(
+                            new DatabaseRole(
                                     plain.name(),
                                     plain.password(),
                                     new TreeMap<>(Map.of("sslnegotiation", "postgres"))),
@@ -93,13 +93,13 @@ class ReplicationTest {
             a.query("ALTER SYSTEM SET log_replication_commands = on");
             a.query("SELECT pg_reload_conf()");
             a.awaitAnswer("SHOW log_replication_commands", "on");
-            try (TestNode b =
-                    new TestNode(
+            try (TestInstance b =
+                    new TestInstance(
                             root,
                             "node-b",
                             settings ->
-                                    TestNode.basebackup("--no-sync", "--compress=server-gzip")
-                                            .apply(TestNode.roles(roles).apply(settings)))) {
+                                    TestInstance.basebackup("--no-sync", "--compress=server-gzip")
+                                            .apply(TestInstance.roles(roles).apply(settings)))) {
                 b.join(a);
                 assertThat(new StateDirectory(a.settings.stateDirectory()).serverLog())
                         .content()
@@ -110,8 +110,8 @@ class ReplicationTest {
 
     @Test
     void aStandbyThatReplaysItsOwnWalDoesNotPassForOneThatHasNoMore() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             a.query("CREATE TABLE t (who text)");
             b.join(a);
@@ -148,7 +148,7 @@ class ReplicationTest {
     }
 
     /// What the standby has received of the record belongs to nobody's history.
-    private static void diesInTheMiddleOfARecord(TestNode a, TestNode b) throws Exception {
+    private static void diesInTheMiddleOfARecord(TestInstance a, TestInstance b) throws Exception {
         b.begin(new PostgresCommand.Follow(a.upstream()));
         Lsn before = b.awaitStatus(ServerStatus::streaming).position();
         Thread writer =
@@ -176,7 +176,7 @@ class ReplicationTest {
 
     @Test
     void slotsComeAndGo() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a")) {
+        try (TestInstance a = new TestInstance(root, "node-a")) {
             a.bootstrap();
             a.begin(new PostgresCommand.CreateSlot("node_x"));
             a.begin(new PostgresCommand.CreateSlot("node_x"));
@@ -198,8 +198,8 @@ class ReplicationTest {
                                 "on",
                                 "archive_command",
                                 "test -d " + archive + " && cp %p " + archive + "/%f"));
-        try (TestNode a = new TestNode(root, "node-a", TestNode.parameters(archiving));
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a", TestInstance.parameters(archiving));
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             a.query("CREATE TABLE t (who text)");
             b.join(a);
@@ -216,7 +216,7 @@ class ReplicationTest {
             b.query("INSERT INTO t VALUES ('kept')");
             assertThat(ready(a).control().state()).isEqualTo(ControlState.IN_PRODUCTION);
 
-            a.control.configure(TestNode.config(Map.of("restore_command", "false"), null));
+            a.control.configure(TestInstance.config(Map.of("restore_command", "false"), null));
             a.succeed(new PostgresCommand.Rewind(b.name, b.upstream()));
             assertThat(archive.resolve(segment)).exists();
             assertThat(ready(a).standbySignal()).isTrue();
@@ -233,8 +233,8 @@ class ReplicationTest {
 
     @Test
     void aRewindLeavesACrashedStandbyOnTheSourcesTimelineAlone() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             a.query("CREATE TABLE t (who text)");
             b.join(a);
@@ -253,8 +253,8 @@ class ReplicationTest {
 
     @Test
     void aRewindThatCannotBeginLeavesTheInstanceAsItWas() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
@@ -281,10 +281,11 @@ class ReplicationTest {
 
     @Test
     void aCloneThatWasCancelledIsNeverStartedAndIsBegunAnew() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a")) {
+        try (TestInstance a = new TestInstance(root, "node-a")) {
             a.bootstrap();
-            TestNode slow =
-                    new TestNode(root, "node-b", TestNode.basebackup("--no-sync", "--max-rate=1M"));
+            TestInstance slow =
+                    new TestInstance(
+                            root, "node-b", TestInstance.basebackup("--no-sync", "--max-rate=1M"));
             slow.begin(new PostgresCommand.Clone(a.name, a.upstream()));
             slow.await(p -> p.directory() instanceof DataDirectory.Interrupted);
             slow.await(p -> Files.exists(slow.settings.dataDirectory().resolve("base")));
@@ -294,7 +295,7 @@ class ReplicationTest {
                     .isEqualTo(new DataDirectory.Interrupted("clone"));
             assertThat(slow.fail(new PostgresCommand.StartAsPrimary())).contains("clone");
 
-            try (TestNode b = slow.successor(TestNode.basebackup("--no-sync"))) {
+            try (TestInstance b = slow.successor(TestInstance.basebackup("--no-sync"))) {
                 assertThat(b.control.observe().directory())
                         .isInstanceOf(DataDirectory.Interrupted.class);
                 b.join(a);
@@ -304,12 +305,15 @@ class ReplicationTest {
 
     @Test
     void aWrongReplicationPasswordNamesTheRole() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a")) {
+        try (TestInstance a = new TestInstance(root, "node-a")) {
             a.bootstrap();
-            Roles right = a.settings.roles();
-            Roles wrong =
-                    new Roles(right.superuser(), Role.of("replicator", "mistyped"), right.rewind());
-            try (TestNode b = new TestNode(root, "node-b", TestNode.roles(wrong))) {
+            DatabaseRoles right = a.settings.roles();
+            DatabaseRoles wrong =
+                    new DatabaseRoles(
+                            right.superuser(),
+                            DatabaseRole.of("replicator", "mistyped"),
+                            right.rewind());
+            try (TestInstance b = new TestInstance(root, "node-b", TestInstance.roles(wrong))) {
                 assertThat(b.fail(new PostgresCommand.Clone(a.name, a.upstream())))
                         .contains("\"replicator\" (postgresql.authentication.replication)")
                         .doesNotContain("mistyped");
@@ -320,8 +324,8 @@ class ReplicationTest {
 
     @Test
     void anInstanceInTheWayIsReplacedOnlyWhenAsked() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             InitdbTemplate.copyInto(b.settings);
             // A server has run on it, so it may hold something.
@@ -338,8 +342,8 @@ class ReplicationTest {
 
     @Test
     void aStandbyThatCannotBecomeConsistentCanBeStopped() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.succeed(new PostgresCommand.Clone(a.name, a.upstream()));
             a.succeed(new PostgresCommand.Stop(StopMode.FAST));
@@ -350,21 +354,21 @@ class ReplicationTest {
             b.await(
                     p ->
                             p.process() instanceof ServerProcess.NotAnswering
-                                    && p.operation() instanceof Operation.Running running
+                                    && p.task() instanceof ServerTask.Running running
                                     && running.progress().startsWith("starting:"));
 
             b.begin(new PostgresCommand.Stop(StopMode.FAST));
 
-            assertThat(b.ended()).isInstanceOf(Operation.Succeeded.class);
+            assertThat(b.ended()).isInstanceOf(ServerTask.Succeeded.class);
             assertThat(b.control.observe().isDown()).isTrue();
         }
     }
 
     @Test
     void aStandbyFollowsAnotherUpstreamByReloadAndKeepsItsTimelineInMind() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b");
-                TestNode c = new TestNode(root, "node-c")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b");
+                TestInstance c = new TestInstance(root, "node-c")) {
             a.bootstrap();
             b.join(a);
             c.join(a);
@@ -395,7 +399,7 @@ class ReplicationTest {
 
     @Test
     void unknownAndBadParametersAreLeftOutAndControlledOnesWaitForARestart() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("work_mem", "7MB");
@@ -403,10 +407,10 @@ class ReplicationTest {
             parameters.put("random_page_cost", "cheap");
             parameters.put("my.own", "fine");
             parameters.put("max_connections", "50");
-            node.control.configure(TestNode.config(parameters));
+            node.control.configure(TestInstance.config(parameters));
 
             parameters.put("max_files_per_process", "900");
-            node.control.configure(TestNode.config(parameters));
+            node.control.configure(TestInstance.config(parameters));
 
             ServerStatus due = node.awaitStatus(s -> s.restart().changes().size() == 2);
             assertThat(due.restart().changes())
@@ -428,13 +432,13 @@ class ReplicationTest {
 
     @Test
     void aStandbyIsStartedWithWhatItsControlFileDemands() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             TreeMap<String, String> high = new TreeMap<>();
             high.put("max_connections", "150");
-            node.control.configure(TestNode.config(high));
+            node.control.configure(TestInstance.config(high));
             node.bootstrap();
             node.succeed(new PostgresCommand.Stop(StopMode.FAST));
-            node.control.configure(TestNode.config(new TreeMap<>()));
+            node.control.configure(TestInstance.config(new TreeMap<>()));
 
             node.succeed(new PostgresCommand.StartAsStandby(null));
 
@@ -446,9 +450,9 @@ class ReplicationTest {
     @Test
     void aCopyOfAStandbyStreamsFromTheLeaderAndIsMovedToTheStandbyAndToNobodyByReload()
             throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b");
-                TestNode c = new TestNode(root, "node-c")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b");
+                TestInstance c = new TestInstance(root, "node-c")) {
             a.bootstrap();
             b.join(a);
             c.succeed(new PostgresCommand.Clone(b.name, b.upstream(), a.upstream()));
@@ -474,8 +478,8 @@ class ReplicationTest {
 
     @Test
     void aMemberThatIsNotToStreamLeavesNoSlotBehind() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.succeed(new PostgresCommand.Clone(a.name, a.upstream(), null));
             b.succeed(new PostgresCommand.StartAsStandby(null));
@@ -484,7 +488,7 @@ class ReplicationTest {
         }
     }
 
-    private static DataDirectory.Ready ready(TestNode node) {
+    private static DataDirectory.Ready ready(TestInstance node) {
         return (DataDirectory.Ready) node.control.observe().directory();
     }
 }

@@ -39,11 +39,11 @@ class RestoredBackupTest {
     }
 
     /// A node with an archive, which takes something once its directory is there.
-    private TestNode archiving(String name) throws Exception {
-        return new TestNode(
+    private TestInstance archiving(String name) throws Exception {
+        return new TestInstance(
                 root,
                 name,
-                TestNode.parameters(
+                TestInstance.parameters(
                         Map.of(
                                 "archive_mode",
                                 "on",
@@ -51,7 +51,7 @@ class RestoredBackupTest {
                                 "test -d " + archive + " && cp %p " + archive + "/%f")));
     }
 
-    private static DataDirectory.Ready ready(TestNode node) {
+    private static DataDirectory.Ready ready(TestInstance node) {
         return (DataDirectory.Ready) node.control.observe().directory();
     }
 
@@ -68,12 +68,12 @@ class RestoredBackupTest {
     @Test
     void aBackupRecoversFromTheArchiveUpToItsTargetAndThenLeads() throws Exception {
         Files.createDirectory(archive);
-        try (TestNode a = archiving("node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = archiving("node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             a.query("CREATE TABLE t (what text)");
             run(
-                    TestNode.BIN.resolve("pg_basebackup").toString(),
+                    TestInstance.BIN.resolve("pg_basebackup").toString(),
                     "--dbname=postgresql://replicator:rep%3Asecret@127.0.0.1:"
                             + a.upstream().port(),
                     "--pgdata=" + b.settings.dataDirectory(),
@@ -115,8 +115,8 @@ class RestoredBackupTest {
 
     @Test
     void aFormerPrimaryThatWasSetBackFollowsAsItIsAndSettlesItsDebtToTheArchive() throws Exception {
-        try (TestNode a = archiving("node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = archiving("node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             a.query("CREATE TABLE t (what text)");
             b.join(a);
@@ -155,7 +155,7 @@ class RestoredBackupTest {
         }
     }
 
-    private static void kill(TestNode node) throws Exception {
+    private static void kill(TestInstance node) throws Exception {
         PosixKill.signal(postmaster(node), PosixKill.SIGKILL);
         node.await(LocalPostgres::isDown);
     }
@@ -164,11 +164,12 @@ class RestoredBackupTest {
     @Test
     void aStandbyWhoseReplayWaitsForMoreConnectionsSaysSoAndHasThemWhenStartedAnew()
             throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.bootstrap();
             b.join(a);
-            a.control.configure(TestNode.config(new TreeMap<>(Map.of("max_connections", "120"))));
+            a.control.configure(
+                    TestInstance.config(new TreeMap<>(Map.of("max_connections", "120"))));
             a.succeed(new PostgresCommand.Stop(StopMode.FAST));
             a.succeed(new PostgresCommand.StartAsPrimary());
             ServerStatus paused = b.awaitStatus(s -> s.whyReplayWaits() != null);

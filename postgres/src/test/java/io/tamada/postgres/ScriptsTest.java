@@ -3,9 +3,9 @@ package io.tamada.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Timeline;
@@ -67,8 +67,8 @@ class ScriptsTest {
     @Test
     void callbacksAreCalledWithActionRoleAndScopeInTheOrderOfWhatHappens() throws Exception {
         Path log = root.resolve("log");
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance node = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             node.scripts = callbacks(log);
             node.join(primary);
@@ -87,7 +87,7 @@ class ScriptsTest {
             Files.delete(log);
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("work_mem", "5MB");
-            node.control.configure(TestNode.config(parameters));
+            node.control.configure(TestInstance.config(parameters));
             awaitLines(log, "given on_reload primary test-cluster");
             Files.delete(log);
             // Asked for, it is told though no file has changed.
@@ -107,7 +107,7 @@ class ScriptsTest {
     @Test
     void aCallbackThatHangsHoldsUpNothingAndIsEndedByTheNext() throws Exception {
         Path log = root.resolve("log");
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             TreeMap<String, String> commands = new TreeMap<>();
             Path hangs = script("hangs", "echo hangs >> " + log + "\nexec sleep 600\n");
@@ -125,7 +125,7 @@ class ScriptsTest {
     @Test
     void theScriptBeforeAStopSeesARunningServerAndCannotForbidTheStop() throws Exception {
         Path seen = root.resolve("seen");
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             Path script =
                     script(
@@ -151,8 +151,8 @@ class ScriptsTest {
 
     @Test
     void aScriptMayForbidAPromotion() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance node = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             node.join(primary);
             Path verdict = root.resolve("verdict");
@@ -169,8 +169,8 @@ class ScriptsTest {
 
             Files.writeString(verdict, "7");
             assertThat(node.fail(promote)).isEqualTo("pre_promote has ended with exit code 7");
-            assertThat(((Operation.Failed) node.control.observe().operation()).kind())
-                    .isEqualTo(Operation.Kind.PRE_PROMOTE);
+            assertThat(((ServerTask.Failed) node.control.observe().task()).kind())
+                    .isEqualTo(ServerTask.TaskKind.PRE_PROMOTE);
             assertThat(node.query("SELECT pg_is_in_recovery()::text")).isEqualTo("true");
 
             Files.writeString(verdict, "0");
@@ -187,8 +187,8 @@ class ScriptsTest {
 
     @Test
     void aReplicaIsMadeByTheNextMethodWhenOneFails() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance node = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             Path arguments = root.resolve("arguments");
             Path fails = script("fails", "mkdir -p rubbish; exit 3\n");
@@ -199,7 +199,7 @@ class ScriptsTest {
                                     + arguments
                                     + "\nfor a; do case $a in --datadir=*) d=${a#*=};;"
                                     + " --connstring=*) c=${a#*=};; esac; done\n"
-                                    + TestNode.BIN
+                                    + TestInstance.BIN
                                     + "/pg_basebackup -D \"$d\" -d \"$c\" -X stream -c fast\n");
             LinkedHashMap<String, String> options = new LinkedHashMap<>(Map.of("threads", "2"));
             node.scripts =
@@ -219,7 +219,7 @@ class ScriptsTest {
                                     new ReplicaMethod(
                                             "second", copies.toString(), false, false, options)));
             node.control.configure(
-                    TestNode.config(
+                    TestInstance.config(
                             Map.of(
                                     "recovery_min_apply_delay",
                                     "1ms",
@@ -242,8 +242,8 @@ class ScriptsTest {
     /// fetch WAL that all its members use; only its leader applies late.
     @Test
     void aMemberOfAStandbyClusterIsMadeAndRecoversAsThatSays() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance node = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             Path called = root.resolve("called");
             Path copies =
@@ -253,7 +253,7 @@ class ScriptsTest {
                                     + called
                                     + "\nfor a; do case $a in --datadir=*) d=${a#*=};;"
                                     + " --connstring=*) c=${a#*=};; esac; done\n"
-                                    + TestNode.BIN
+                                    + TestInstance.BIN
                                     + "/pg_basebackup -D \"$d\" -d \"$c\" -X stream -c fast\n");
             TreeMap<String, ReplicaMethod> methods = new TreeMap<>();
             methods.put(
@@ -284,7 +284,7 @@ class ScriptsTest {
         }
     }
 
-    private static String applyDelay(TestNode node) {
+    private static String applyDelay(TestInstance node) {
         try {
             return node.query("SHOW recovery_min_apply_delay");
         } catch (SQLException failure) {
@@ -306,8 +306,8 @@ class ScriptsTest {
 
     @Test
     void aReplicaThatNoMethodMakesIsAFailureWithTheReasonOfTheLast() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance node = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             Path fails = script("fails", "echo nothing to restore; exit 3\n");
             node.scripts =
@@ -334,7 +334,7 @@ class ScriptsTest {
     void aClusterIsMadeFromABackupAndRecoversToANewTimeline() throws Exception {
         Path backup = root.resolve("backup");
         String marker;
-        try (TestNode old = new TestNode(root, "node-a")) {
+        try (TestInstance old = new TestInstance(root, "node-a")) {
             old.bootstrap();
             old.query("CREATE TABLE kept AS SELECT 42 AS a");
             old.query("ALTER ROLE postgres PASSWORD 'another one'");
@@ -352,7 +352,7 @@ class ScriptsTest {
                                 + "/. \"$d\" 2>/dev/null || cp -a "
                                 + backup
                                 + " \"$d\"\n");
-        try (TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance node = new TestInstance(root, "node-b")) {
             node.scripts =
                     Scripts.NONE.with(
                             new CustomBootstrap(
@@ -386,7 +386,7 @@ class ScriptsTest {
     @Test
     void aBootstrapCommandThatFailsLeavesNothing() throws Exception {
         Path fails = script("fails", "mkdir -p \"${2#*=}/x\"; echo no backup; exit 4\n");
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.scripts =
                     Scripts.NONE.with(
                             new CustomBootstrap(
@@ -399,13 +399,13 @@ class ScriptsTest {
                     .contains("exit code 4")
                     .contains("no backup");
             assertThat(node.settings.dataDirectory().resolve("x")).doesNotExist();
-            assertThat(node.control.observe().operation()).isInstanceOf(Operation.Failed.class);
+            assertThat(node.control.observe().task()).isInstanceOf(ServerTask.Failed.class);
         }
     }
 
-    private static String copyOf(TestNode node, Path into) {
+    private static String copyOf(TestInstance node, Path into) {
         return "PGPASSWORD='rep:secret' "
-                + TestNode.BIN
+                + TestInstance.BIN
                 + "/pg_basebackup -D "
                 + into
                 + " -h 127.0.0.1 -U replicator -p "

@@ -90,7 +90,7 @@ public final class UnprivilegedJvm implements InvocationInterceptor {
     }
 
     /// The JVM that does the work.
-    private record Child(Process process, PrintWriter orders, BufferedReader reports, Path jars)
+    private record Child(Process process, PrintWriter commands, BufferedReader reports, Path jars)
             implements AutoCloseable {
 
         static Child start(Class<?> testClass) {
@@ -154,7 +154,7 @@ public final class UnprivilegedJvm implements InvocationInterceptor {
         }
 
         String run(String method) throws IOException {
-            orders.println(method);
+            commands.println(method);
             StringBuilder report = new StringBuilder();
             for (String line = reports.readLine(); ; line = reports.readLine()) {
                 if (line == null) {
@@ -169,7 +169,7 @@ public final class UnprivilegedJvm implements InvocationInterceptor {
 
         @Override
         public void close() throws IOException {
-            orders.close();
+            commands.close();
             process.onExit().join();
             DurableFiles.deleteTree(jars);
         }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 public interface Monitoring {
 
     /// @param members also those that are away.
-    record Past(long failovers, Set<String> members) {}
+    record ClusterPast(long failovers, Set<String> members) {}
 
     /// Null until the events have been read.
-    @Nullable Past past();
+    @Nullable ClusterPast past();
 
     /// Returns the metrics of the features.
     List<MetricSnapshot> meters();

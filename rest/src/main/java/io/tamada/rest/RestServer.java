@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 public final class RestServer {
 
     /// How starting ended.
-    public sealed interface Started {
+    public sealed interface ListenResult {
 
         /// @param port the one that was bound.
-        record Listening(int port) implements Started {}
+        record Listening(int port) implements ListenResult {}
 
         /// @param reason one line for the operator.
-        record Refused(String reason) implements Started {}
+        record Refused(String reason) implements ListenResult {}
     }
 
-    private final Supplier<RestSettings> settings;
+    private final Supplier<RestServerSettings> settings;
     private final ConnectionLimits limits;
     private final ReadApi api;
     private final List<Object> services = new ArrayList<>();
@@ -34,7 +34,7 @@ public final class RestServer {
 
     /// @param settings as they are now; a reload may change some.
     public RestServer(
-            Supplier<RestSettings> settings,
+            Supplier<RestServerSettings> settings,
             ReadApi api,
             FailsafeApi failsafe,
             ControlPorts control) {
@@ -48,7 +48,7 @@ public final class RestServer {
     }
 
     RestServer(
-            Supplier<RestSettings> settings,
+            Supplier<RestServerSettings> settings,
             ConnectionLimits limits,
             ReadApi api,
             FailsafeApi failsafe,
@@ -70,16 +70,16 @@ public final class RestServer {
     }
 
     /// Binds the listen addresses and begins to answer.
-    public Started start() {
+    public ListenResult start() {
         return start(/* sharesPort= */ false);
     }
 
     /// The same, while a stand-in of the same user still answers there.
-    public Started startBesideStandIn() {
+    public ListenResult startSharingPort() {
         return start(/* sharesPort= */ true);
     }
 
-    private synchronized Started start(boolean sharesPort) {
+    private synchronized ListenResult start(boolean sharesPort) {
         if (server != null) {
             throw new IllegalStateException("the API server was started already");
         }
@@ -87,15 +87,15 @@ public final class RestServer {
         try {
             starting = HttpServer.of(settings, limits, api, services, sharesPort);
         } catch (TlsFileException unusable) {
-            return new Started.Refused("restapi: " + unusable.getMessage());
+            return new ListenResult.Refused("restapi: " + unusable.getMessage());
         }
         try {
             int port = starting.listen();
             server = starting;
-            return new Started.Listening(port);
+            return new ListenResult.Listening(port);
         } catch (RuntimeException failure) {
             starting.close();
-            return new Started.Refused(reason(failure));
+            return new ListenResult.Refused(reason(failure));
         }
     }
 
@@ -112,7 +112,7 @@ public final class RestServer {
         while (root.getCause() != null && !(root instanceof BindException)) {
             root = root.getCause();
         }
-        RestSettings asked = settings.get();
+        RestServerSettings asked = settings.get();
         String listen = String.join(",", asked.hosts()) + ":" + asked.port();
         String text = String.valueOf(root.getMessage());
         if (root instanceof BindException && text.contains("in use")) {

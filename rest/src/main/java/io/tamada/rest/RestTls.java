@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// @param keyFile PEM; null means that the key stands in the certificate file.
 /// @param keyFilePassword of an encrypted key; never printed.
 /// @param ciphers the suites of TLS 1.2 that may be used; empty for the JVM's own choice.
-/// @param authorityFile PEM, the authorities that client certificates are checked against.
+/// @param caFile PEM, the authorities that client certificates are checked against.
 /// @param plainHealthChecks whether the port answers those without TLS, too. A proxy asks several
 ///     times a second, and on a busy machine the handshakes take longer than it waits.
 public record RestTls(
         Path certificateFile,
         @Nullable Path keyFile,
         @Nullable String keyFilePassword,
-        @Nullable Path authorityFile,
+        @Nullable Path caFile,
         List<String> ciphers,
-        VerifyClient verifyClient,
+        ClientVerification verifyClient,
         boolean plainHealthChecks) {
 
     public RestTls {
@@ -27,7 +27,7 @@ public record RestTls(
     }
 
     /// Patroni's `verify_client`.
-    public enum VerifyClient {
+    public enum ClientVerification {
         /// Client certificates are not looked at.
         NONE,
         /// Unsafe requests need one.

@@ -34,12 +34,12 @@ class ConfigLogTest {
 
     @Test
     void aChangeIsLoggedByTheNamesOfItsSettingsAndNothingOfTheirValues() throws IOException {
-        World world = new World();
+        ApiFixture world = new ApiFixture();
         world.primary();
         world.store.config = new ControlStore.StoredConfig("{\"ttl\":30}", 4);
         RestServer server =
                 new RestServer(world::settings, world.api(), world.failsafe(), world.control());
-        int port = ((RestServer.Started.Listening) server.start()).port();
+        int port = ((RestServer.ListenResult.Listening) server.start()).port();
         API.addHandler(listener);
         try {
             String patch =
@@ -47,7 +47,7 @@ class ConfigLogTest {
                     {"ttl": 20, "postgresql": {"parameters":
                      {"ldap\\nforged": "hush", "log_line_prefix": "hush", "work_mem": null}}}
                     """;
-            assertThat(Wire.command(port, "PATCH", "/config", patch).status()).isEqualTo(200);
+            assertThat(RawClient.command(port, "PATCH", "/config", patch).status()).isEqualTo(200);
         } finally {
             API.removeHandler(listener);
             server.stop();

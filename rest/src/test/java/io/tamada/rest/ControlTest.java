@@ -9,8 +9,8 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.order.Order;
-import io.tamada.core.order.OrderBoard;
+import io.tamada.core.order.ServerRequest;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Lsn;
@@ -34,9 +34,9 @@ class ControlTest {
     private static final MemberName B = new MemberName("node-b");
     private static final PeerReport READY =
             new PeerReport.Answered(
-                    B, false, Timeline.FIRST, World.LEADER_LSN, MemberTags.NONE, false);
+                    B, false, Timeline.FIRST, ApiFixture.LEADER_LSN, MemberTags.NONE, false);
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private int port;
     private RestServer server =
             new RestServer(world::settings, world.api(), world.failsafe(), world.control());
@@ -54,7 +54,7 @@ class ControlTest {
     private void restart() {
         server.stop();
         server = new RestServer(world::settings, world.api(), world.failsafe(), world.control());
-        port = ((RestServer.Started.Listening) server.start()).port();
+        port = ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     @AfterEach
@@ -62,15 +62,16 @@ class ControlTest {
         server.stop();
     }
 
-    private Wire.Reply command(String method, String path, String body) throws IOException {
-        return Wire.command(port, method, path, body);
+    private RawClient.RawClientResponse command(String method, String path, String body)
+            throws IOException {
+        return RawClient.command(port, method, path, body);
     }
 
     private void assertReply(String method, String path, String body, int status, String text)
             throws IOException {
-        Wire.Reply reply = command(method, path, body);
-        assertThat(reply.status()).as(reply.body()).isEqualTo(status);
-        assertThat(reply.body()).isEqualTo(text);
+        RawClient.RawClientResponse response = command(method, path, body);
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
+        assertThat(response.body()).isEqualTo(text);
     }
 
     private ClusterView ledBy(MemberName leader) {
@@ -106,14 +107,14 @@ class ControlTest {
     @Test
     void unknownFieldsAreIgnoredWithAWarning() throws IOException {
         world.store.thenShows(ledBy(B));
-        Wire.Reply reply =
+        RawClient.RawClientResponse response =
                 command(
                         "POST",
                         "/switchover",
                         """
                         {"leader":"node-a","candidate":"node-b","number":7,"a\\r\\nb":{"x":[]}}""");
-        assertThat(reply.status()).as(reply.body()).isEqualTo(200);
-        assertThat(reply.head())
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.head())
                 .containsIgnoringCase(
                         "Warning: 299 - \"Unknown parameters were ignored: number, a??b\"");
         assertReply(
@@ -166,15 +167,16 @@ class ControlTest {
         "PUT,/config"
     })
     void aPageOfAnotherOriginChangesNothing(String method, String path) throws IOException {
-        Wire.Reply reply = Wire.command(port, method, path, "{}", "Origin: http://x:8080");
-        assertThat(reply.status()).isEqualTo(403);
-        assertThat(reply.body()).contains("another origin");
+        RawClient.RawClientResponse response =
+                RawClient.command(port, method, path, "{}", "Origin: http://x:8080");
+        assertThat(response.status()).isEqualTo(403);
+        assertThat(response.body()).contains("another origin");
         assertThat(world.reloads).isZero();
     }
 
     @Test
     void thePageOfTheApiItselfMayChangeSomething() throws IOException {
-        assertThat(Wire.command(port, "POST", "/reload", "", "Origin: http://x").status())
+        assertThat(RawClient.command(port, "POST", "/reload", "", "Origin: http://x").status())
                 .isEqualTo(202);
         assertThat(world.reloads).isOne();
     }
@@ -250,7 +252,7 @@ class ControlTest {
                                 B,
                                 true,
                                 Timeline.FIRST,
-                                World.LEADER_LSN,
+                                ApiFixture.LEADER_LSN,
                                 MemberTags.NONE,
                                 false))) {
             world.peerReports = List.of(unfit);
@@ -288,7 +290,7 @@ class ControlTest {
                 412,
                 "candidate name does not match with sync_standby");
         assertThat(
-                        Wire.command(
+                        RawClient.command(
                                         port,
                                         "POST",
                                         "/switchover",
@@ -366,7 +368,7 @@ class ControlTest {
     @Test
     void whoChangesTheConfigurationIsRemembered() throws IOException {
         command("PATCH", "/config", "{\"ttl\":20}");
-        Wire.command(
+        RawClient.command(
                 port, "PUT", "/config", "{\"ttl\":21}", Caller.OPERATOR_HEADER + ": alice@ops1");
         assertThat(world.store.authors)
                 .extracting(author -> author.how() + " by " + author.by())
@@ -386,9 +388,9 @@ class ControlTest {
 
     @Test
     void whatTheServerCouldNotStartWithIsNotWritten() throws IOException {
-        String mistake = "max_connections: 0 is outside the valid range";
-        world.check = json -> json.contains("20") ? List.of(mistake) : List.of();
-        assertReply("PATCH", "/config", "{\"ttl\":20}", 422, mistake);
+        String error = "max_connections: 0 is outside the valid range";
+        world.check = json -> json.contains("20") ? List.of(error) : List.of();
+        assertReply("PATCH", "/config", "{\"ttl\":20}", 422, error);
         assertThat(Objects.requireNonNull(world.store.config).revision()).isEqualTo(4);
     }
 
@@ -402,7 +404,7 @@ class ControlTest {
     @Test
     void whatRunsACommandNeedsCredentials() throws IOException {
         String patch = "{\"postgresql\":{\"parameters\":{\"archive_command\":\"touch /tmp/x\"}}}";
-        Wire.Reply refused = command("PATCH", "/config", patch);
+        RawClient.RawClientResponse refused = command("PATCH", "/config", patch);
         assertThat(refused.status()).isEqualTo(403);
         assertThat(refused.body()).contains("postgresql.parameters.archive_command");
         for (String other :
@@ -417,10 +419,15 @@ class ControlTest {
             assertThat(command("PATCH", "/config", other).status()).as(other).isEqualTo(403);
         }
 
-        world.login = new RestSettings.Login("u", "p");
+        world.login = new RestServerSettings.BasicAuth("u", "p");
         restart();
         assertThat(
-                        Wire.command(port, "PATCH", "/config", patch, "Authorization: Basic dTpw")
+                        RawClient.command(
+                                        port,
+                                        "PATCH",
+                                        "/config",
+                                        patch,
+                                        "Authorization: Basic dTpw")
                                 .status())
                 .isEqualTo(200);
     }
@@ -444,10 +451,10 @@ class ControlTest {
 
     @Test
     void aMistypedKeyIsNotTakenForACommand() throws IOException {
-        String sentence = "postgresql.paramters: unknown key; nearest known key: parameters";
-        world.unknownKeys = List.of(sentence);
+        String message = "postgresql.paramters: unknown key; nearest known key: parameters";
+        world.unknownKeys = List.of(message);
         assertReply(
-                "PATCH", "/config", "{\"postgresql\":{\"paramters\":{\"jit\":1}}}", 422, sentence);
+                "PATCH", "/config", "{\"postgresql\":{\"paramters\":{\"jit\":1}}}", 422, message);
         assertThat(
                         command(
                                         "PATCH",
@@ -464,10 +471,11 @@ class ControlTest {
                 Thread.ofPlatform()
                         .start(
                                 () -> {
-                                    while (world.orders.latest() == null) {
+                                    while (world.serverRequests.latest() == null) {
                                         Thread.onSpinWait();
                                     }
-                                    world.orders.end(new OrderBoard.Outcome.Done());
+                                    world.serverRequests.finish(
+                                            new ServerRequestSlot.ServerRequestResult.Done());
                                 });
         assertReply(
                 "POST",
@@ -476,8 +484,8 @@ class ControlTest {
                 200,
                 "restarted successfully");
         loop.join();
-        assertThat(Objects.requireNonNull(world.orders.latest()).order())
-                .isEqualTo(new Order.Restart(Duration.ofMinutes(1)));
+        assertThat(Objects.requireNonNull(world.serverRequests.latest()).request())
+                .isEqualTo(new ServerRequest.Restart(Duration.ofMinutes(1)));
         assertThat(world.wakes).isEqualTo(1);
     }
 
@@ -495,7 +503,7 @@ class ControlTest {
                     """)
     void aRestartIsBoundToItsConditions(String body, int status, String text) throws IOException {
         assertReply("POST", "/restart", body, status, text);
-        assertThat(world.orders.latest()).isNull();
+        assertThat(world.serverRequests.latest()).isNull();
     }
 
     @Test
@@ -519,7 +527,7 @@ class ControlTest {
                         .formatted(OffsetDateTime.now(ZoneOffset.UTC).plusNanos(300_000_000));
         assertReply("POST", "/restart", soon, 202, "Restart scheduled");
         long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (world.orders.latest() == null) {
+        while (world.serverRequests.latest() == null) {
             assertThat(System.nanoTime()).isLessThan(end);
             Thread.onSpinWait();
         }
@@ -528,7 +536,7 @@ class ControlTest {
 
     @Test
     void anotherOrderIsNotPushedAside() throws IOException {
-        world.orders.place(new Order.Reinitialize(false), world.now());
+        world.serverRequests.submit(new ServerRequest.Reinitialize(false), world.now());
         assertReply("POST", "/restart", "", 503, "reinitialize already in progress");
     }
 
@@ -538,8 +546,8 @@ class ControlTest {
         world.process = new ServerProcess.Answering(world.standbyStatus());
         world.standby();
         assertReply("POST", "/reinitialize", "{\"from-leader\":true}", 200, "reinitialize started");
-        assertThat(Objects.requireNonNull(world.orders.latest()).order())
-                .isEqualTo(new Order.Reinitialize(true));
+        assertThat(Objects.requireNonNull(world.serverRequests.latest()).request())
+                .isEqualTo(new ServerRequest.Reinitialize(true));
         assertReply("POST", "/reinitialize", "", 503, "reinitialize already in progress");
         assertReply("POST", "/reinitialize", "{\"force\":true}", 200, "reinitialize started");
         world.leader = null;
@@ -556,15 +564,19 @@ class ControlTest {
 
     @Test
     void aPasswordIsAskedForWhereOneIsConfigured() throws IOException {
-        world.login = new RestSettings.Login("u", "p");
+        world.login = new RestServerSettings.BasicAuth("u", "p");
         restart();
-        Wire.Reply none = command("POST", "/reload", "");
+        RawClient.RawClientResponse none = command("POST", "/reload", "");
         assertThat(none.status()).isEqualTo(401);
         assertThat(none.body()).isEqualTo("no auth header received");
         assertThat(none.head()).contains("www-authenticate: basic realm=");
-        assertThat(Wire.command(port, "POST", "/reload", "", "Authorization: Basic eDp5").body())
+        assertThat(
+                        RawClient.command(port, "POST", "/reload", "", "Authorization: Basic eDp5")
+                                .body())
                 .isEqualTo("not authenticated");
-        assertThat(Wire.command(port, "POST", "/reload", "", "Authorization: basic dTpw").status())
+        assertThat(
+                        RawClient.command(port, "POST", "/reload", "", "Authorization: basic dTpw")
+                                .status())
                 .isEqualTo(202);
     }
 
@@ -584,7 +596,7 @@ class ControlTest {
             assertThat(command("POST", "/switchover", body).status()).as(body).isEqualTo(400);
             assertThat(command("PATCH", "/config", body).status()).as(body).isEqualTo(400);
         }
-        assertThat(Wire.once(port, "POST", "/failover").status()).isEqualTo(411);
+        assertThat(RawClient.once(port, "POST", "/failover").status()).isEqualTo(411);
         assertThat(world.store.requests).isEmpty();
     }
 
@@ -611,16 +623,16 @@ class ControlTest {
         assertThat(command("POST", "/ui/inspect", "{}").status())
                 .as("a form of another origin")
                 .isEqualTo(403);
-        world.login = new RestSettings.Login("u", "p");
+        world.login = new RestServerSettings.BasicAuth("u", "p");
         for (String path : List.of("/ui/login", "/ui/inspect", "/ui/forward")) {
-            Wire.Reply refused = Wire.command(port, "POST", path, "{}", page);
+            RawClient.RawClientResponse refused = RawClient.command(port, "POST", path, "{}", page);
             assertThat(refused.status()).isEqualTo(401);
             assertThat(refused.head()).doesNotContain("www-authenticate");
         }
-        assertThat(Wire.command(port, "POST", "/ui/inspect", "{}", page, password).body())
+        assertThat(RawClient.command(port, "POST", "/ui/inspect", "{}", page, password).body())
                 .contains("agent_log");
         assertThat(
-                        Wire.command(
+                        RawClient.command(
                                         port,
                                         "POST",
                                         "/ui/forward",
@@ -629,6 +641,7 @@ class ControlTest {
                                         password)
                                 .status())
                 .isEqualTo(400);
-        assertThat(Wire.once(port, "GET", "/ui").head()).contains("text/html", "script-src 'self'");
+        assertThat(RawClient.once(port, "GET", "/ui").head())
+                .contains("text/html", "script-src 'self'");
     }
 }

@@ -3,7 +3,7 @@ package io.tamada.rest;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,7 +19,7 @@ public final class FakeControlStore implements ControlStore {
     public final List<String> requests = new ArrayList<>();
     public final List<Author> authors = new ArrayList<>();
     public @Nullable StoredConfig config;
-    public FailoverRequest.Options options = FailoverRequest.Options.NONE;
+    public FailoverRequest.FailoverOptions options = FailoverRequest.FailoverOptions.NONE;
     public boolean reachable = true;
 
     /// What happens when the next write of the configuration arrives: another one came first.
@@ -38,50 +38,52 @@ public final class FakeControlStore implements ControlStore {
     }
 
     @Override
-    public synchronized Sight read(Duration timeout) {
+    public synchronized ClusterReadResult read(Duration timeout) {
         if (!reachable) {
-            return new Sight.Unreachable("no answer");
+            return new ClusterReadResult.Unreachable("no answer");
         }
         ClusterView view = requests.isEmpty() || later.isEmpty() ? usual.get() : later.peek();
         if (!requests.isEmpty() && later.size() > 1) {
             later.removeFirst();
         }
-        return view == null ? new Sight.Unreachable("no view") : new Sight.Seen(view, config);
+        return view == null
+                ? new ClusterReadResult.Unreachable("no view")
+                : new ClusterReadResult.Seen(view, config);
     }
 
     @Override
-    public synchronized WriteOutcome request(
+    public synchronized WriteResult request(
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
-            FailoverRequest.Options options,
+            FailoverRequest.FailoverOptions options,
             Duration timeout) {
         this.options = options;
         requests.add(leader + " -> " + candidate + (scheduledAt == null ? "" : " " + scheduledAt));
-        return new WriteOutcome.Done();
+        return new WriteResult.Done();
     }
 
     @Override
-    public synchronized WriteOutcome clearRequest(long seenRevision, Duration timeout) {
+    public synchronized WriteResult clearRequest(long seenRevision, Duration timeout) {
         requests.add("clear " + seenRevision);
-        return overtaken ? new WriteOutcome.Refused("changed") : new WriteOutcome.Done();
+        return overtaken ? new WriteResult.Refused("changed") : new WriteResult.Done();
     }
 
     @Override
-    public synchronized WriteOutcome replaceConfig(
+    public synchronized WriteResult replaceConfig(
             String json, long seenRevision, Author author, Duration timeout) {
         if (overtaken || config == null || config.revision() != seenRevision) {
-            return new WriteOutcome.Refused("changed");
+            return new WriteResult.Refused("changed");
         }
         authors.add(author);
         config = new StoredConfig(json, seenRevision + 1);
-        return new WriteOutcome.Done();
+        return new WriteResult.Done();
     }
 
     @Override
-    public synchronized WriteOutcome putConfig(String json, Author author, Duration timeout) {
+    public synchronized WriteResult putConfig(String json, Author author, Duration timeout) {
         authors.add(author);
         config = new StoredConfig(json, config == null ? 1 : config.revision() + 1);
-        return new WriteOutcome.Done();
+        return new WriteResult.Done();
     }
 }

@@ -9,8 +9,8 @@ import java.util.Set;
 public final class FakeMonitoring implements Monitoring {
 
     @Override
-    public Past past() {
-        return new Past(2, Set.of("node-gone"));
+    public ClusterPast past() {
+        return new ClusterPast(2, Set.of("node-gone"));
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class GivenUpCommandsTest {
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private final CountDownLatch stalled = new CountDownLatch(1);
     private final CountDownLatch goOn = new CountDownLatch(1);
     private RestServer server =
@@ -25,7 +25,7 @@ class GivenUpCommandsTest {
     void serve() {
         world.primary();
         world.store.config = new ControlStore.StoredConfig("{\"ttl\":30}", 4);
-        port = ((RestServer.Started.Listening) server.start()).port();
+        port = ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     @AfterEach
@@ -35,7 +35,7 @@ class GivenUpCommandsTest {
     }
 
     /// From here the server reads nothing until it may go on.
-    private Wire stall() throws Exception {
+    private RawClient stall() throws Exception {
         world.whenHealthIsChecked =
                 () -> {
                     stalled.countDown();
@@ -45,7 +45,7 @@ class GivenUpCommandsTest {
                         Thread.currentThread().interrupt();
                     }
                 };
-        Wire stalling = new Wire(port);
+        RawClient stalling = new RawClient(port);
         stalling.send("GET /health HTTP/1.1\r\nHost: x\r\n\r\n");
         assertThat(stalled.await(20, TimeUnit.SECONDS)).isTrue();
         return stalling;
@@ -53,9 +53,9 @@ class GivenUpCommandsTest {
 
     @Test
     void aCommandWhoseClientHasGoneIsNotCarriedOutLater() throws Exception {
-        try (Wire stalling = stall();
-                Wire waiting = new Wire(port)) {
-            try (Wire gone = new Wire(port)) {
+        try (RawClient stalling = stall();
+                RawClient waiting = new RawClient(port)) {
+            try (RawClient gone = new RawClient(port)) {
                 gone.send("POST /reload HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}");
             }
             String patch = "{\"loop_wait\":5}";
@@ -63,12 +63,12 @@ class GivenUpCommandsTest {
                     "PATCH /config HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s"
                             .formatted(patch.length(), patch));
             goOn.countDown();
-            assertThat(stalling.reply("GET").status()).isEqualTo(200);
+            assertThat(stalling.response("GET").status()).isEqualTo(200);
             // Takes a second: the loop, which would see the change, does not run.
-            assertThat(waiting.reply("PATCH").status()).isEqualTo(200);
+            assertThat(waiting.response("PATCH").status()).isEqualTo(200);
         }
         assertThat(world.reloads).isZero();
-        assertThat(Wire.command(port, "POST", "/reload", "{}").status()).isEqualTo(202);
+        assertThat(RawClient.command(port, "POST", "/reload", "{}").status()).isEqualTo(202);
         assertThat(world.reloads).isEqualTo(1);
     }
 }

@@ -23,7 +23,7 @@ class HostileInputTest {
 
     private static final int LARGE = 2 << 20;
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private int port;
     private RestServer server =
             new RestServer(world::settings, world.api(), world.failsafe(), world.control());
@@ -35,7 +35,7 @@ class HostileInputTest {
         world.store.config = CONFIG;
         server.stop();
         server = new RestServer(world::settings, world.api(), world.failsafe(), world.control());
-        port = ((RestServer.Started.Listening) server.start()).port();
+        port = ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     @AfterEach
@@ -44,16 +44,18 @@ class HostileInputTest {
     }
 
     private void assertRefused(String method, String path, String body) throws IOException {
-        Wire.Reply reply = Wire.command(port, method, path, body);
-        assertThat(reply.status()).as("%s %s: %s", method, path, reply.body()).isBetween(400, 499);
-        assertThat(reply.body()).doesNotContain("Exception", "\tat ", "java.");
+        RawClient.RawClientResponse response = RawClient.command(port, method, path, body);
+        assertThat(response.status())
+                .as("%s %s: %s", method, path, response.body())
+                .isBetween(400, 499);
+        assertThat(response.body()).doesNotContain("Exception", "\tat ", "java.");
         assertNothingHasChanged();
     }
 
     private void assertNothingHasChanged() {
         assertThat(world.store.requests).isEmpty();
         assertThat(world.store.config).isEqualTo(CONFIG);
-        assertThat(world.orders.latest()).isNull();
+        assertThat(world.serverRequests.latest()).isNull();
         assertThat(world.reloads).isZero();
     }
 
@@ -122,16 +124,16 @@ class HostileInputTest {
     @Test
     void aHugeBodyIsNotRead() throws IOException {
         for (String path : List.of("/config", "/switchover", "/failsafe")) {
-            try (Wire wire = new Wire(port)) {
+            try (RawClient wire = new RawClient(port)) {
                 wire.send(
                         (path.equals("/config") ? "PATCH " : "POST ")
                                 + path
                                 + " HTTP/1.1\r\nHost: x\r\nContent-Length: "
                                 + LARGE
                                 + "\r\n\r\n{\"a\":\"");
-                Wire.Reply reply = wire.reply("POST");
-                assertThat(reply.status()).isEqualTo(413);
-                assertThat(reply.body()).contains("larger than 1048576 bytes");
+                RawClient.RawClientResponse response = wire.response("POST");
+                assertThat(response.status()).isEqualTo(413);
+                assertThat(response.body()).contains("larger than 1048576 bytes");
             }
         }
         assertNothingHasChanged();
@@ -139,15 +141,15 @@ class HostileInputTest {
 
     @Test
     void aBodyInPartsEndsAtTheSameSize() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send("PATCH /config HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             String part = "10000\r\n" + " ".repeat(0x10000) + "\r\n";
             for (int sent = 0; sent <= 1 << 20; sent += 0x10000) {
                 wire.send(part);
             }
-            Wire.Reply reply = wire.reply("PATCH");
-            assertThat(reply.status()).isEqualTo(413);
-            assertThat(reply.body()).contains("larger than 1048576 bytes");
+            RawClient.RawClientResponse response = wire.response("PATCH");
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.body()).contains("larger than 1048576 bytes");
         }
         assertNothingHasChanged();
     }
@@ -155,7 +157,7 @@ class HostileInputTest {
     @Test
     void howDeepABodyMayBeIsSaid() throws IOException {
         String deep = "{\"a\":".repeat(51) + "1" + "}".repeat(51);
-        assertThat(Wire.command(port, "PATCH", "/config", deep).body())
+        assertThat(RawClient.command(port, "PATCH", "/config", deep).body())
                 .contains("nested more than 50 levels deep");
         assertNothingHasChanged();
     }
@@ -163,9 +165,9 @@ class HostileInputTest {
     @Test
     void aConfigurationThatEtcdWouldNotTakeIsRefusedWithItsSize() throws IOException {
         String large = "{\"a\":\"" + "x".repeat(500_000) + "\"}";
-        Wire.Reply reply = Wire.command(port, "PATCH", "/config", large);
-        assertThat(reply.status()).isEqualTo(413);
-        assertThat(reply.body()).contains("at most 500000 are kept");
+        RawClient.RawClientResponse response = RawClient.command(port, "PATCH", "/config", large);
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.body()).contains("at most 500000 are kept");
         assertNothingHasChanged();
     }
 
@@ -187,8 +189,9 @@ class HostileInputTest {
                                     () -> {
                                         for (int n = 0; n < 200; n++) {
                                             try {
-                                                Wire.command(port, "PATCH", "/config", "{{{{");
-                                                Wire.command(port, "POST", "/switchover", "[]");
+                                                RawClient.command(port, "PATCH", "/config", "{{{{");
+                                                RawClient.command(
+                                                        port, "POST", "/switchover", "[]");
                                             } catch (IOException _) {
                                                 // Turned away, which is as good.
                                             }
@@ -196,7 +199,7 @@ class HostileInputTest {
                                     }));
         }
         List<Long> millis = new ArrayList<>();
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             do {
                 long began = System.nanoTime();
                 assertThat(wire.request("GET", "/primary").status()).isEqualTo(200);

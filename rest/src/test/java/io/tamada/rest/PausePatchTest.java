@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.PauseNote;
-import io.tamada.rest.control.Body;
 import io.tamada.rest.control.ConfigPatch;
+import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 class PausePatchTest {
 
     private static ObjectNode config(String json) {
-        return Objects.requireNonNull(Body.parse(json));
+        return Objects.requireNonNull(JsonBody.parse(json));
     }
 
     private static String begun(String json, PauseNote note) {
         ObjectNode config = config(json);
         ConfigPatch.apply(config, PausePatch.begin(config, note));
-        return Body.write(config);
+        return JsonBody.write(config);
     }
 
     private static String ended(String json) {
         ObjectNode config = config(json);
         ConfigPatch.apply(config, PausePatch.end(config));
-        return Body.write(config);
+        return JsonBody.write(config);
     }
 
     @Test

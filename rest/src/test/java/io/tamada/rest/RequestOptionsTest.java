@@ -31,7 +31,7 @@ class RequestOptionsTest {
     private static final String CONFIRMED =
             "{\"candidate\":\"node-b\",\"former_primary_is_off\":true}";
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private final RestServer server =
             new RestServer(world::settings, world.api(), world.failsafe(), world.control());
     private int port;
@@ -41,7 +41,7 @@ class RequestOptionsTest {
         world.process = new ServerProcess.Answering(world.primaryStatus());
         world.primary();
         world.peerReports = List.of(peer(B, false));
-        port = ((RestServer.Started.Listening) server.start()).port();
+        port = ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     @AfterEach
@@ -51,11 +51,12 @@ class RequestOptionsTest {
 
     private static PeerReport peer(MemberName name, boolean primary) {
         return new PeerReport.Answered(
-                name, primary, Timeline.FIRST, World.LEADER_LSN, MemberTags.NONE, false);
+                name, primary, Timeline.FIRST, ApiFixture.LEADER_LSN, MemberTags.NONE, false);
     }
 
-    private Wire.Reply post(String path, String body, String... headers) throws IOException {
-        return Wire.command(port, "POST", path, body, headers);
+    private RawClient.RawClientResponse post(String path, String body, String... headers)
+            throws IOException {
+        return RawClient.command(port, "POST", path, body, headers);
     }
 
     private ClusterView ledByB() {
@@ -87,7 +88,7 @@ class RequestOptionsTest {
         loseTheLeaderInFailsafeMode();
         world.store.thenShows(ledByB());
 
-        Wire.Reply refused = post("/failover", TO_B);
+        RawClient.RawClientResponse refused = post("/failover", TO_B);
         assertThat(refused.status()).isEqualTo(412);
         assertThat(refused.body())
                 .startsWith(NO_CANDIDATES + "\n")
@@ -139,7 +140,7 @@ class RequestOptionsTest {
 
         assertThat(world.store.options)
                 .isEqualTo(
-                        new FailoverRequest.Options(
+                        new FailoverRequest.FailoverOptions(
                                 new StopOptions(Duration.ofSeconds(90), true), true, null));
     }
 
@@ -157,11 +158,11 @@ class RequestOptionsTest {
                     /restart    | {"abort_transactions":"maybe"}                   | expected true or false
                     """)
     void invalidOptionsAreRefused(String path, String body, String text) throws IOException {
-        Wire.Reply reply = post(path, body);
+        RawClient.RawClientResponse response = post(path, body);
 
-        assertThat(reply.status()).isEqualTo(400);
-        assertThat(reply.body()).contains(text);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains(text);
         assertThat(world.store.requests).isEmpty();
-        assertThat(world.orders.latest()).isNull();
+        assertThat(world.serverRequests.latest()).isNull();
     }
 }

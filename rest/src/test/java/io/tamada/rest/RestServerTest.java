@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micronaut.core.util.NativeImageUtils;
 import io.tamada.core.member.MemberState;
-import io.tamada.core.postgres.ClientGate;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -24,14 +24,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RestServerTest {
 
-    private static final World WORLD = new World();
+    private static final ApiFixture WORLD = new ApiFixture();
     private static final RestServer SERVER =
             new RestServer(WORLD::settings, WORLD.api(), WORLD.failsafe(), WORLD.control());
     private static int port;
 
     @BeforeAll
     static void start() {
-        port = ((RestServer.Started.Listening) SERVER.start()).port();
+        port = ((RestServer.ListenResult.Listening) SERVER.start()).port();
     }
 
     @AfterAll
@@ -57,10 +57,10 @@ class RestServerTest {
     @ValueSource(strings = {"/primary", "/patroni", "/cluster"})
     void aClientThatClosesItsOutputAfterAReadGetsTheResponse(String path) throws IOException {
         for (int i = 0; i < 20; i++) {
-            try (Wire wire = new Wire(port)) {
+            try (RawClient wire = new RawClient(port)) {
                 wire.send("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
                 wire.closeOutput();
-                assertThat(wire.reply("GET").status()).isEqualTo(200);
+                assertThat(wire.response("GET").status()).isEqualTo(200);
                 assertThat(wire.isClosedByServer()).isTrue();
             }
         }
@@ -68,17 +68,17 @@ class RestServerTest {
 
     @Test
     void oneConnectionAnswersManyRequests() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             for (int i = 0; i < 3; i++) {
-                Wire.Reply reply = wire.request("GET", "/primary");
-                assertThat(reply.status()).isEqualTo(200);
-                assertThat(reply.head()).contains("content-type: application/json");
-                assertThat(reply.head()).contains("x-site: north");
-                assertThat(reply.body()).contains("\"role\":\"primary\"");
+                RawClient.RawClientResponse response = wire.request("GET", "/primary");
+                assertThat(response.status()).isEqualTo(200);
+                assertThat(response.head()).contains("content-type: application/json");
+                assertThat(response.head()).contains("x-site: north");
+                assertThat(response.body()).contains("\"role\":\"primary\"");
             }
             assertThat(wire.request("GET", "/replica").status()).isEqualTo(503);
             assertThat(wire.request("HEAD", "/primary").status()).isEqualTo(200);
-            Wire.Reply options = wire.request("OPTIONS", "/primary");
+            RawClient.RawClientResponse options = wire.request("OPTIONS", "/primary");
             assertThat(options.status()).isEqualTo(200);
             assertThat(options.body()).isEmpty();
             assertThat(wire.request("POST", "/switchover").status()).isEqualTo(411);
@@ -88,19 +88,19 @@ class RestServerTest {
 
     @Test
     void requestsThatAreSentAheadAreAnsweredInOrder() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             String host = " HTTP/1.1\r\nHost: x\r\n\r\n";
             wire.send("GET /primary" + host + "OPTIONS /replica" + host + "GET /nothing" + host);
-            assertThat(wire.reply("GET").status()).isEqualTo(200);
-            assertThat(wire.reply("OPTIONS").status()).isEqualTo(503);
-            assertThat(wire.reply("GET").status()).isEqualTo(404);
+            assertThat(wire.response("GET").status()).isEqualTo(200);
+            assertThat(wire.response("OPTIONS").status()).isEqualTo(503);
+            assertThat(wire.response("GET").status()).isEqualTo(404);
         }
     }
 
     private static String askedBy(String agent) throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send("GET /patroni HTTP/1.1\r\nHost: x\r\nUser-Agent: " + agent + "\r\n\r\n");
-            String body = wire.reply("GET").body();
+            String body = wire.response("GET").body();
             assertThat(wire.request("GET", "/health").status()).isEqualTo(200);
             return body;
         }
@@ -126,23 +126,23 @@ class RestServerTest {
 
     @ParameterizedTest
     @CsvSource({"OPEN, 200", "SHUT, 503"})
-    void aCheckAtTheEndOfTheBootstrapWaitsBrieflyForTheServerToOpen(ClientGate then, int status)
-            throws IOException {
-        World fresh = new World();
+    void aCheckAtTheEndOfTheBootstrapWaitsBrieflyForTheServerToOpen(
+            ClientAdmission then, int status) throws IOException {
+        ApiFixture fresh = new ApiFixture();
         fresh.primaryTimeline = Timeline.FIRST;
-        fresh.synchronous = new ServerStatus.Synchronous("", ClientGate.SHUT, true);
+        fresh.synchronous = new ServerStatus.SyncStatus("", ClientAdmission.SHUT, true);
         fresh.primary();
         fresh.probe.onDemand(
                 () -> {
                     fresh.pass(Duration.ofSeconds(1));
-                    fresh.synchronous = new ServerStatus.Synchronous("", then, true);
+                    fresh.synchronous = new ServerStatus.SyncStatus("", then, true);
                     fresh.primary();
                 });
         RestServer own =
                 new RestServer(fresh::settings, fresh.api(), fresh.failsafe(), fresh.control());
         try {
-            int ownPort = ((RestServer.Started.Listening) own.start()).port();
-            assertThat(Wire.once(ownPort, "GET", "/primary").status()).isEqualTo(status);
+            int ownPort = ((RestServer.ListenResult.Listening) own.start()).port();
+            assertThat(RawClient.once(ownPort, "GET", "/primary").status()).isEqualTo(status);
         } finally {
             own.stop();
         }
@@ -159,21 +159,21 @@ class RestServerTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET", "HEAD", "OPTIONS"})
     void aCheckInTheOldProtocolIsAnsweredAndTheConnectionClosed(String method) throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send(method + " /primary HTTP/1.0\r\n\r\n");
-            Wire.Reply reply = wire.reply(method);
-            assertThat(reply.status()).isEqualTo(200);
-            assertThat(reply.head()).contains("connection: close");
+            RawClient.RawClientResponse response = wire.response(method);
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.head()).contains("connection: close");
             assertThat(wire.isClosedByServer()).isTrue();
         }
     }
 
     @Test
     void theOldProtocolMayAskToKeepTheConnection() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             for (int i = 0; i < 2; i++) {
                 wire.send("GET /primary HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-                assertThat(wire.reply("GET").head()).contains("connection: keep-alive");
+                assertThat(wire.response("GET").head()).contains("connection: keep-alive");
             }
         }
     }
@@ -212,42 +212,44 @@ class RestServerTest {
         "/switchover, 405"
     })
     void everyPathOfTheContractAnswersOnAPrimary(String path, int status) throws IOException {
-        assertThat(Wire.once(port, "GET", path).status()).isEqualTo(status);
+        assertThat(RawClient.once(port, "GET", path).status()).isEqualTo(status);
     }
 
     @Test
     void theLeaseIsLookedAtWhenTheRequestArrives() throws IOException {
-        assertThat(Wire.once(port, "OPTIONS", "/primary").status()).isEqualTo(200);
+        assertThat(RawClient.once(port, "OPTIONS", "/primary").status()).isEqualTo(200);
         WORLD.pass(Duration.ofSeconds(30));
-        WORLD.probe.publish(new Reading(WORLD.primaryStatus(), WORLD.now, MemberState.RUNNING));
-        assertThat(Wire.once(port, "OPTIONS", "/primary").status()).isEqualTo(503);
-        assertThat(Wire.once(port, "GET", "/primary").body())
+        WORLD.probe.publish(
+                new ProbeReading(WORLD.primaryStatus(), WORLD.now, MemberState.RUNNING));
+        assertThat(RawClient.once(port, "OPTIONS", "/primary").status()).isEqualTo(503);
+        assertThat(RawClient.once(port, "GET", "/primary").body())
                 .contains("does not hold the leader key, or its lease has run out");
     }
 
     @Test
     void bodiesFollowTheSnapshotAndTheProbe() throws IOException {
-        assertThat(Wire.once(port, "GET", "/patroni").body()).contains("\"role\":\"primary\"");
+        assertThat(RawClient.once(port, "GET", "/patroni").body()).contains("\"role\":\"primary\"");
         WORLD.standby();
-        assertThat(Wire.once(port, "GET", "/patroni").body()).contains("\"role\":\"replica\"");
+        assertThat(RawClient.once(port, "GET", "/patroni").body()).contains("\"role\":\"replica\"");
         WORLD.pass(Duration.ofSeconds(4));
-        assertThat(Wire.once(port, "GET", "/patroni").body()).contains("\"state\":\"unknown\"");
+        assertThat(RawClient.once(port, "GET", "/patroni").body())
+                .contains("\"state\":\"unknown\"");
     }
 
     @Test
     void theConfigurationIsShownAsItIsStored() throws IOException {
-        assertThat(Wire.once(port, "GET", "/config").body())
+        assertThat(RawClient.once(port, "GET", "/config").body())
                 .isEqualTo("{\"ttl\":30,\"postgresql\":{\"use_pg_rewind\":true}}");
         WORLD.configKnown = false;
         WORLD.publish();
-        assertThat(Wire.once(port, "GET", "/config").status()).isEqualTo(502);
+        assertThat(RawClient.once(port, "GET", "/config").status()).isEqualTo(502);
     }
 
     @Test
     void theFailsafeMembersAreShownWhileTheModeIsOn() throws IOException {
         WORLD.failsafeMode = true;
         WORLD.publish();
-        assertThat(Wire.once(port, "GET", "/failsafe").body())
+        assertThat(RawClient.once(port, "GET", "/failsafe").body())
                 .isEqualTo("{\"node-a\":\"http://10.1.0.11:8008/patroni\"}");
     }
 
@@ -261,12 +263,12 @@ class RestServerTest {
         "TRACE, /primary, 405"
     })
     void whatHasNoPlaceIsRefusedInWords(String method, String path, int status) throws IOException {
-        Wire.Reply reply = Wire.once(port, method, path);
-        assertThat(reply.status()).isEqualTo(status);
-        assertThat(reply.head()).contains("content-type: application/json");
-        assertThat(reply.head()).contains("x-site: north");
-        assertThat(reply.body()).startsWith("{\"error\":\"");
-        assertThat(reply.head().contains("\r\nallow: ")).isEqualTo(status == 405);
+        RawClient.RawClientResponse response = RawClient.once(port, method, path);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.head()).contains("content-type: application/json");
+        assertThat(response.head()).contains("x-site: north");
+        assertThat(response.body()).startsWith("{\"error\":\"");
+        assertThat(response.head().contains("\r\nallow: ")).isEqualTo(status == 405);
     }
 
     @ParameterizedTest
@@ -277,20 +279,21 @@ class RestServerTest {
         "POST, /replica, 'get, head, options'"
     })
     void aPathNamesItsMethods(String method, String path, String allowed) throws IOException {
-        assertThat(Wire.once(port, method, path).head()).contains("\r\nallow: " + allowed + "\r\n");
+        assertThat(RawClient.once(port, method, path).head())
+                .contains("\r\nallow: " + allowed + "\r\n");
     }
 
     @Test
     void pipelinedRequestsWaitForTheControllerBeforeThem() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             String host = " HTTP/1.1\r\nHost: x\r\n\r\n";
             wire.send(
                     ("GET /config" + host + "GET /replica" + host + "HEAD /cluster" + host)
                             .repeat(50));
             for (int i = 0; i < 50; i++) {
-                assertThat(wire.reply("GET").body()).startsWith("{\"ttl\":30");
-                assertThat(wire.reply("GET").status()).isEqualTo(503);
-                assertThat(wire.reply("HEAD").status()).isEqualTo(200);
+                assertThat(wire.response("GET").body()).startsWith("{\"ttl\":30");
+                assertThat(wire.response("GET").status()).isEqualTo(503);
+                assertThat(wire.response("HEAD").status()).isEqualTo(200);
             }
             assertThat(wire.request("GET", "/history").status()).isEqualTo(200);
         }
@@ -298,20 +301,20 @@ class RestServerTest {
 
     @Test
     void aCommandWithABodyOfAnyTypeGetsItsAnswer() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send(
                     "POST /switchover HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n"
                             + "Content-Type: application/x-www-form-urlencoded\r\n\r\n{}");
-            assertThat(wire.reply("POST").status()).isEqualTo(400);
+            assertThat(wire.response("POST").status()).isEqualTo(400);
             assertThat(wire.request("GET", "/primary").status()).isEqualTo(200);
         }
     }
 
     @Test
     void aReadWithABodyIsAnsweredAndTheBodyIgnored() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send("GET /primary HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello");
-            assertThat(wire.reply("GET").status()).isEqualTo(200);
+            assertThat(wire.response("GET").status()).isEqualTo(200);
             assertThat(wire.request("GET", "/primary").status()).isEqualTo(200);
         }
     }
@@ -325,18 +328,18 @@ class RestServerTest {
     }
 
     private static void refused(String request, int status) throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send(request);
-            assertThat(wire.reply("GET").status()).isEqualTo(status);
+            assertThat(wire.response("GET").status()).isEqualTo(status);
             assertThat(wire.isClosedByServer()).isTrue();
         }
     }
 
     @Test
     void anEndlessBodyOnAReadEndsTheConnection() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send("GET /primary HTTP/1.1\r\nHost: x\r\nContent-Length: 500000\r\n\r\n");
-            assertThat(wire.reply("GET").status()).isEqualTo(200);
+            assertThat(wire.response("GET").status()).isEqualTo(200);
             wire.send("x".repeat(70_000));
             assertThat(wire.isClosedByServer()).isTrue();
         }
@@ -344,19 +347,19 @@ class RestServerTest {
 
     @Test
     void beforeTheFirstRoundTheAgentIsAliveAndNothingElse() throws IOException {
-        World fresh = new World();
+        ApiFixture fresh = new ApiFixture();
         fresh.primaryTimeline = Timeline.FIRST;
         RestServer server =
                 new RestServer(fresh::settings, fresh.api(), fresh.failsafe(), fresh.control());
-        int freshPort = ((RestServer.Started.Listening) server.start()).port();
+        int freshPort = ((RestServer.ListenResult.Listening) server.start()).port();
         try {
-            Wire.Reply health = Wire.once(freshPort, "GET", "/health");
+            RawClient.RawClientResponse health = RawClient.once(freshPort, "GET", "/health");
             assertThat(health.status()).isEqualTo(503);
             assertThat(health.body()).startsWith("{\"state\":\"starting\"");
-            assertThat(Wire.once(freshPort, "GET", "/liveness").status()).isEqualTo(200);
-            assertThat(Wire.once(freshPort, "GET", "/patroni").status()).isEqualTo(200);
-            assertThat(Wire.once(freshPort, "GET", "/cluster").status()).isEqualTo(503);
-            assertThat(Wire.once(freshPort, "GET", "/config").status()).isEqualTo(502);
+            assertThat(RawClient.once(freshPort, "GET", "/liveness").status()).isEqualTo(200);
+            assertThat(RawClient.once(freshPort, "GET", "/patroni").status()).isEqualTo(200);
+            assertThat(RawClient.once(freshPort, "GET", "/cluster").status()).isEqualTo(503);
+            assertThat(RawClient.once(freshPort, "GET", "/config").status()).isEqualTo(502);
         } finally {
             server.stop();
         }
@@ -365,7 +368,8 @@ class RestServerTest {
     @Test
     void aPortInUseIsOneLineAndNoException() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            RestSettings settings = new SettingsBuilder(WORLD).port(taken.getLocalPort()).build();
+            RestServerSettings settings =
+                    new SettingsBuilder(WORLD).port(taken.getLocalPort()).build();
             assertThat(
                             new RestServer(
                                             () -> settings,
@@ -374,7 +378,7 @@ class RestServerTest {
                                             WORLD.control())
                                     .start())
                     .isEqualTo(
-                            new RestServer.Started.Refused(
+                            new RestServer.ListenResult.Refused(
                                     "listen address 127.0.0.1:"
                                             + taken.getLocalPort()
                                             + " is in use (restapi.listen)"));
@@ -385,14 +389,14 @@ class RestServerTest {
     void aStoppedServerGivesItsPortBack() throws IOException {
         RestServer first =
                 new RestServer(WORLD::settings, WORLD.api(), WORLD.failsafe(), WORLD.control());
-        int port = ((RestServer.Started.Listening) first.start()).port();
+        int port = ((RestServer.ListenResult.Listening) first.start()).port();
         first.stop();
         first.stop();
-        RestSettings settings = new SettingsBuilder(WORLD).port(port).build();
+        RestServerSettings settings = new SettingsBuilder(WORLD).port(port).build();
         RestServer second =
                 new RestServer(() -> settings, WORLD.api(), WORLD.failsafe(), WORLD.control());
-        assertThat(second.start()).isEqualTo(new RestServer.Started.Listening(port));
-        assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
+        assertThat(second.start()).isEqualTo(new RestServer.ListenResult.Listening(port));
+        assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
         second.stop();
     }
 }

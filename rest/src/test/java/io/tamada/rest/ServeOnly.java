@@ -1,7 +1,7 @@
 package io.tamada.rest;
 
 import io.tamada.core.member.MemberState;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.time.Monotonic;
 import java.util.concurrent.locks.LockSupport;
 
@@ -12,10 +12,10 @@ public final class ServeOnly {
     private ServeOnly() {}
 
     public static void main(String[] args) {
-        World world = new World();
-        RestSettings settings = world.settings();
-        RestSettings withPort =
-                new RestSettings(
+        ApiFixture world = new ApiFixture();
+        RestServerSettings settings = world.settings();
+        RestServerSettings withPort =
+                new RestServerSettings(
                         settings.hosts(),
                         Integer.parseInt(args[0]),
                         settings.tls(),
@@ -33,7 +33,7 @@ public final class ServeOnly {
         RestServer server =
                 new RestServer(
                         () -> withPort, world.primary().api(), world.failsafe(), world.control());
-        RestServer.Started started = server.start();
+        RestServer.ListenResult started = server.start();
         long took = (System.nanoTime() - before) / 1_000_000;
         long sinceStart =
                 System.currentTimeMillis()
@@ -46,7 +46,8 @@ public final class ServeOnly {
                 started + " start() took " + took + " ms, since exec " + sinceStart + " ms");
         while (true) {
             world.now = new Monotonic(System.nanoTime());
-            world.probe.publish(new Reading(world.primaryStatus(), world.now, MemberState.RUNNING));
+            world.probe.publish(
+                    new ProbeReading(world.primaryStatus(), world.now, MemberState.RUNNING));
             world.primary();
             LockSupport.parkNanos(1_000_000_000L);
         }

@@ -3,10 +3,10 @@ package io.tamada.rest;
 /// The settings of a world with another port.
 final class SettingsBuilder {
 
-    private final RestSettings base;
+    private final RestServerSettings base;
     private int port;
 
-    SettingsBuilder(World world) {
+    SettingsBuilder(ApiFixture world) {
         base = world.settings();
     }
 
@@ -15,8 +15,8 @@ final class SettingsBuilder {
         return this;
     }
 
-    RestSettings build() {
-        return new RestSettings(
+    RestServerSettings build() {
+        return new RestServerSettings(
                 base.hosts(),
                 port,
                 base.tls(),

@@ -22,7 +22,7 @@ class SlowClientsTest {
 
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    private final World world = new World().primary();
+    private final ApiFixture world = new ApiFixture().primary();
     private final List<AutoCloseable> clients = new ArrayList<>();
     private RestServer server =
             new RestServer(world::settings, world.api(), world.failsafe(), world.control());
@@ -31,7 +31,7 @@ class SlowClientsTest {
         server =
                 new RestServer(
                         world::settings, limits, world.api(), world.failsafe(), world.control());
-        return ((RestServer.Started.Listening) server.start()).port();
+        return ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     @AfterEach
@@ -54,7 +54,7 @@ class SlowClientsTest {
         List<Long> tookMillis = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             long before = System.nanoTime();
-            assertThat(Wire.once(port, "OPTIONS", "/primary").status()).isEqualTo(200);
+            assertThat(RawClient.once(port, "OPTIONS", "/primary").status()).isEqualTo(200);
             tookMillis.add((System.nanoTime() - before) / 1_000_000);
         }
         tookMillis.sort(null);
@@ -69,7 +69,7 @@ class SlowClientsTest {
             silent(port);
         }
         // The first check queues behind them at the door; it is answered all the same.
-        assertThat(Wire.once(port, "OPTIONS", "/primary").status()).isEqualTo(200);
+        assertThat(RawClient.once(port, "OPTIONS", "/primary").status()).isEqualTo(200);
         assertThat(usualCheckMillis(port)).isLessThan(100);
         assertThat(first.read(ByteBuffer.allocate(1))).isEqualTo(-1);
     }
@@ -77,12 +77,12 @@ class SlowClientsTest {
     @Test
     void aConnectionThatIsUsedOutlivesTheSilentOnes() throws IOException {
         int port = start(new ConnectionLimits(50, LONG, LONG, LONG));
-        try (Wire used = new Wire(port)) {
+        try (RawClient used = new RawClient(port)) {
             assertThat(used.request("GET", "/primary").status()).isEqualTo(200);
             for (int i = 0; i < 300; i++) {
                 silent(port);
             }
-            assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
+            assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
             assertThat(used.request("GET", "/primary").status()).isEqualTo(200);
         }
     }
@@ -90,7 +90,7 @@ class SlowClientsTest {
     @Test
     void aConnectionThatSaysNothingIsClosed() throws IOException {
         int port = start(new ConnectionLimits(100, Duration.ofSeconds(1), LONG, LONG));
-        try (Wire silent = new Wire(port)) {
+        try (RawClient silent = new RawClient(port)) {
             assertThat(silent.isClosedByServer()).isTrue();
         }
     }
@@ -98,7 +98,7 @@ class SlowClientsTest {
     @Test
     void aRequestThatTricklesInIsGivenUpHoweverBusyItLooks() throws Exception {
         int port = start(new ConnectionLimits(100, Duration.ofSeconds(1), LONG, LONG));
-        try (Wire slow = new Wire(port)) {
+        try (RawClient slow = new RawClient(port)) {
             slow.send("GET /primary HTTP/1.1\r\n");
             long end = System.nanoTime() + Duration.ofSeconds(15).toNanos();
             boolean refused = false;
@@ -117,11 +117,11 @@ class SlowClientsTest {
     @Test
     void aCommandWhoseBodyDoesNotComeIsToldHowLongItMayTake() throws IOException {
         int port = start(new ConnectionLimits(100, Duration.ofSeconds(1), LONG, LONG));
-        try (Wire slow = new Wire(port)) {
+        try (RawClient slow = new RawClient(port)) {
             slow.send("PATCH /config HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n{");
-            Wire.Reply reply = slow.reply("PATCH");
-            assertThat(reply.status()).isEqualTo(408);
-            assertThat(reply.body()).contains("within 1 s");
+            RawClient.RawClientResponse response = slow.response("PATCH");
+            assertThat(response.status()).isEqualTo(408);
+            assertThat(response.body()).contains("within 1 s");
             assertThat(slow.isClosedByServer()).isTrue();
         }
     }
@@ -129,7 +129,7 @@ class SlowClientsTest {
     @Test
     void aConnectionBetweenTwoRequestsIsClosedAfterTheIdleTime() throws IOException {
         int port = start(new ConnectionLimits(100, LONG, Duration.ofSeconds(1), LONG));
-        try (Wire idle = new Wire(port)) {
+        try (RawClient idle = new RawClient(port)) {
             assertThat(idle.request("GET", "/primary").status()).isEqualTo(200);
             assertThat(idle.isClosedByServer()).isTrue();
         }
@@ -156,8 +156,8 @@ class SlowClientsTest {
                                         // What the test waits for.
                                     }
                                 });
-        assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
+        assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
         assertThat(greedy.join(Duration.ofSeconds(30))).isTrue();
-        assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
+        assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
     }
 }

@@ -7,7 +7,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.order.OrderBoard;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Timeline;
 import java.io.IOException;
@@ -27,7 +27,7 @@ class StartCheckTest {
 
     private static final String PROBLEM = "server.key has group or world access";
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private final RestServer server =
             new RestServer(world::settings, world.api(), world.failsafe(), world.control());
     private int port;
@@ -37,7 +37,7 @@ class StartCheckTest {
         world.process = new ServerProcess.Answering(world.primaryStatus());
         world.primary();
         world.trialStart = () -> List.of(PROBLEM);
-        port = ((RestServer.Started.Listening) server.start()).port();
+        port = ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     @AfterEach
@@ -45,23 +45,24 @@ class StartCheckTest {
         server.stop();
     }
 
-    private Wire.Reply post(String path, String body) throws IOException {
-        return Wire.command(port, "POST", path, body);
+    private RawClient.RawClientResponse post(String path, String body) throws IOException {
+        return RawClient.command(port, "POST", path, body);
     }
 
     private void assertRestarts(String body) throws Exception {
-        OrderBoard.Ticket before = world.orders.latest();
+        ServerRequestSlot.Ticket before = world.serverRequests.latest();
         Thread loop =
                 Thread.ofPlatform()
                         .daemon()
                         .start(
                                 () -> {
                                     long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-                                    while (Objects.equals(world.orders.latest(), before)
+                                    while (Objects.equals(world.serverRequests.latest(), before)
                                             && System.nanoTime() - end < 0) {
                                         Thread.onSpinWait();
                                     }
-                                    world.orders.end(new OrderBoard.Outcome.Done());
+                                    world.serverRequests.finish(
+                                            new ServerRequestSlot.ServerRequestResult.Done());
                                 });
         assertThat(post("/restart", body).body()).isEqualTo("restarted successfully");
         loop.join();
@@ -69,10 +70,10 @@ class StartCheckTest {
 
     @Test
     void aRestartIsRefusedUnlessTheCheckIsSkipped() throws Exception {
-        Wire.Reply reply = post("/restart", "");
-        assertThat(reply.status()).isEqualTo(503);
-        assertThat(reply.body()).contains(PROBLEM, "--skip-start-check");
-        assertThat(world.orders.latest()).isNull();
+        RawClient.RawClientResponse response = post("/restart", "");
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.body()).contains(PROBLEM, "--skip-start-check");
+        assertThat(world.serverRequests.latest()).isNull();
         assertRestarts("{\"skip_start_check\":true}");
     }
 
@@ -102,7 +103,7 @@ class StartCheckTest {
             assertThat(post("/restart", "{\"schedule\":\"" + soon + "\"}").status()).isEqualTo(202);
             assertThat(trials.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
         }
-        assertThat(world.orders.latest()).isNull();
+        assertThat(world.serverRequests.latest()).isNull();
     }
 
     @Test
@@ -114,7 +115,7 @@ class StartCheckTest {
                                 candidate,
                                 false,
                                 Timeline.FIRST,
-                                World.LEADER_LSN,
+                                ApiFixture.LEADER_LSN,
                                 MemberTags.NONE,
                                 false));
         world.failover = new FailoverRequest("node-a", "node-b", null, null, 9);
@@ -125,9 +126,9 @@ class StartCheckTest {
         ClusterView after = world.view();
         world.leader = leader;
         world.store.thenShows(before, after);
-        Wire.Reply reply = post("/switchover", "{\"leader\":\"node-a\"}");
-        assertThat(reply.status()).as(reply.body()).isEqualTo(200);
-        assertThat(reply.body())
+        RawClient.RawClientResponse response = post("/switchover", "{\"leader\":\"node-a\"}");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.body())
                 .startsWith("Successfully switched over")
                 .contains("\nWarning: PostgreSQL on node-a will not start again", PROBLEM);
     }

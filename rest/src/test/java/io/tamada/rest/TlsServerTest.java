@@ -34,7 +34,7 @@ class TlsServerTest {
 
     @TempDir private Path directory;
 
-    private final World world = new World().primary();
+    private final ApiFixture world = new ApiFixture().primary();
     private @Nullable RestServer server;
 
     @AfterEach
@@ -44,23 +44,23 @@ class TlsServerTest {
         }
     }
 
-    private RestServer.Started start(RestTls tls) {
+    private RestServer.ListenResult start(RestTls tls) {
         world.tls = tls;
         server = new RestServer(world::settings, world.api(), world.failsafe(), world.control());
         return server.start();
     }
 
-    private PeerReport ask(int port, PeerTls tls) {
+    private PeerReport query(int port, PeerTls tls) {
         Member template = world.member("node-a", MemberRole.PRIMARY);
         Member member =
                 template.with()
                         .apiUrl("https://127.0.0.1:" + port + "/patroni")
                         .identity(null)
                         .build();
-        return new HttpPeerProbe(tls).ask(List.of(member), TIMEOUT).getFirst();
+        return new HttpPeerProbe(tls).query(List.of(member), TIMEOUT).getFirst();
     }
 
-    private RestTls serverTls(TestPki pki, RestTls.VerifyClient verify, String... ciphers) {
+    private RestTls serverTls(TestPki pki, RestTls.ClientVerification verify, String... ciphers) {
         return new RestTls(
                 pki.file("server.crt"),
                 pki.file("server.key"),
@@ -78,8 +78,8 @@ class TlsServerTest {
         String wanted = "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384";
         String other = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
         int port =
-                ((RestServer.Started.Listening)
-                                start(serverTls(pki, RestTls.VerifyClient.NONE, wanted)))
+                ((RestServer.ListenResult.Listening)
+                                start(serverTls(pki, RestTls.ClientVerification.NONE, wanted)))
                         .port();
         assertThat(spoken(port, pki, "TLSv1.2", other, wanted)).isEqualTo(wanted);
         assertThatThrownBy(() -> spoken(port, pki, "TLSv1.2", other))
@@ -107,20 +107,21 @@ class TlsServerTest {
         pki.sign("server");
         pki.sign("client");
         int port =
-                ((RestServer.Started.Listening) start(serverTls(pki, RestTls.VerifyClient.NONE)))
+                ((RestServer.ListenResult.Listening)
+                                start(serverTls(pki, RestTls.ClientVerification.NONE)))
                         .port();
-        assertThat(ask(port, PeerTls.UNVERIFIED)).isInstanceOf(PeerReport.Answered.class);
+        assertThat(query(port, PeerTls.UNVERIFIED)).isInstanceOf(PeerReport.Answered.class);
         PeerTls trusting =
                 new PeerTls(
                         pki.file("ca.crt"), pki.file("client.crt"), pki.file("client.key"), null);
-        assertThat(ask(port, trusting)).isInstanceOf(PeerReport.Answered.class);
+        assertThat(query(port, trusting)).isInstanceOf(PeerReport.Answered.class);
         PeerTls stranger =
                 new PeerTls(
                         pki.file("client.crt"),
                         pki.file("client.crt"),
                         pki.file("client.key"),
                         null);
-        assertThat(ask(port, stranger)).isInstanceOf(PeerReport.Unreachable.class);
+        assertThat(query(port, stranger)).isInstanceOf(PeerReport.Unreachable.class);
     }
 
     @Test
@@ -129,15 +130,15 @@ class TlsServerTest {
         pki.sign("server");
         pki.sign("client");
         int port =
-                ((RestServer.Started.Listening)
-                                start(serverTls(pki, RestTls.VerifyClient.REQUIRED)))
+                ((RestServer.ListenResult.Listening)
+                                start(serverTls(pki, RestTls.ClientVerification.REQUIRED)))
                         .port();
-        assertThat(ask(port, PeerTls.UNVERIFIED)).isInstanceOf(PeerReport.Unreachable.class);
+        assertThat(query(port, PeerTls.UNVERIFIED)).isInstanceOf(PeerReport.Unreachable.class);
         PeerTls known =
                 new PeerTls(
                         pki.file("ca.crt"), pki.file("client.crt"), pki.file("client.key"), null);
-        assertThat(ask(port, known)).isInstanceOf(PeerReport.Answered.class);
-        try (Wire plain = new Wire(port)) {
+        assertThat(query(port, known)).isInstanceOf(PeerReport.Answered.class);
+        try (RawClient plain = new RawClient(port)) {
             plain.send("GET /primary HTTP/1.0\r\n\r\n");
             assertThat(plain.isClosedByServer()).isTrue();
         }
@@ -149,8 +150,8 @@ class TlsServerTest {
         pki.sign("server");
         pki.sign("client");
         int port =
-                ((RestServer.Started.Listening)
-                                start(serverTls(pki, RestTls.VerifyClient.OPTIONAL)))
+                ((RestServer.ListenResult.Listening)
+                                start(serverTls(pki, RestTls.ClientVerification.OPTIONAL)))
                         .port();
         assertThat(reload(port, pki, null)).isEqualTo(403);
         assertThat(reload(port, pki, "client")).isEqualTo(202);
@@ -183,7 +184,8 @@ class TlsServerTest {
         pki.sign("server");
         pki.sign("renewed");
         int port =
-                ((RestServer.Started.Listening) start(serverTls(pki, RestTls.VerifyClient.NONE)))
+                ((RestServer.ListenResult.Listening)
+                                start(serverTls(pki, RestTls.ClientVerification.NONE)))
                         .port();
         String before = shown(port, pki);
         Files.writeString(pki.file("server.crt"), "no certificate");
@@ -217,14 +219,24 @@ class TlsServerTest {
     void aMissingCertificateIsOneLine() {
         Path absent = directory.resolve("absent.crt");
         RestTls tls =
-                new RestTls(absent, null, null, null, List.of(), RestTls.VerifyClient.NONE, false);
+                new RestTls(
+                        absent,
+                        null,
+                        null,
+                        null,
+                        List.of(),
+                        RestTls.ClientVerification.NONE,
+                        false);
         assertThat(start(tls))
-                .isEqualTo(new RestServer.Started.Refused("restapi: " + absent + ": no such file"));
+                .isEqualTo(
+                        new RestServer.ListenResult.Refused(
+                                "restapi: " + absent + ": no such file"));
     }
 
     @Test
     void secretsAreNotPrinted() {
-        assertThat(new RestSettings.Login("admin", "hush").toString()).doesNotContain("hush");
+        assertThat(new RestServerSettings.BasicAuth("admin", "hush").toString())
+                .doesNotContain("hush");
         Path file = Path.of("x");
         assertThat(
                         new RestTls(
@@ -233,7 +245,7 @@ class TlsServerTest {
                                         "hush",
                                         file,
                                         List.of(),
-                                        RestTls.VerifyClient.NONE,
+                                        RestTls.ClientVerification.NONE,
                                         false)
                                 .toString())
                 .doesNotContain("hush");
@@ -251,13 +263,13 @@ class TlsServerTest {
                         null,
                         null,
                         List.of(),
-                        RestTls.VerifyClient.NONE,
+                        RestTls.ClientVerification.NONE,
                         true);
-        int port = ((RestServer.Started.Listening) start(tls)).port();
-        assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
-        assertThat(Wire.once(port, "GET", "/config").status()).isEqualTo(400);
-        assertThat(Wire.command(port, "POST", "/reload", "").body()).contains("https");
-        assertThat(ask(port, new PeerTls(null, null, null, null)))
+        int port = ((RestServer.ListenResult.Listening) start(tls)).port();
+        assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
+        assertThat(RawClient.once(port, "GET", "/config").status()).isEqualTo(400);
+        assertThat(RawClient.command(port, "POST", "/reload", "").body()).contains("https");
+        assertThat(query(port, new PeerTls(null, null, null, null)))
                 .isInstanceOf(PeerReport.Answered.class);
     }
 }

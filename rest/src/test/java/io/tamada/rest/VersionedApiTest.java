@@ -24,11 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class VersionedApiTest {
 
-    private static final RestSettings.Login LOGIN = new RestSettings.Login("admin", "hunter2");
+    private static final RestServerSettings.BasicAuth LOGIN =
+            new RestServerSettings.BasicAuth("admin", "hunter2");
     private static final String AUTHORIZATION = "Authorization: Basic " + LOGIN.encoded();
     private static final String VALID = "{\"database_name\":\"shop\"}";
 
-    private static final World WORLD = new World().primary();
+    private static final ApiFixture WORLD = new ApiFixture().primary();
     private static final SampleController.SampleService SERVICE =
             new SampleController.SampleService();
     private static final RestServer SERVER =
@@ -38,9 +39,9 @@ class VersionedApiTest {
     @BeforeAll
     static void start() {
         SERVER.provide(SERVICE);
-        RestServer.Started started = SERVER.start();
-        assertThat(started).isInstanceOf(RestServer.Started.Listening.class);
-        port = ((RestServer.Started.Listening) started).port();
+        RestServer.ListenResult started = SERVER.start();
+        assertThat(started).isInstanceOf(RestServer.ListenResult.Listening.class);
+        port = ((RestServer.ListenResult.Listening) started).port();
     }
 
     @AfterAll
@@ -55,17 +56,18 @@ class VersionedApiTest {
         SERVICE.changes.set(0);
     }
 
-    private static Wire.Reply create(String body, String... headers) throws IOException {
-        return Wire.command(port, "POST", "/v1/samples", body, headers);
+    private static RawClient.RawClientResponse create(String body, String... headers)
+            throws IOException {
+        return RawClient.command(port, "POST", "/v1/samples", body, headers);
     }
 
-    private static Problem assertProblem(Wire.Reply reply, int status, String code)
-            throws IOException {
-        assertThat(reply.status()).as(reply.body()).isEqualTo(status);
-        assertThat(reply.head())
+    private static Problem assertProblem(
+            RawClient.RawClientResponse response, int status, String code) throws IOException {
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
+        assertThat(response.head())
                 .contains("content-type: application/problem+json\r\n", "x-site: north");
-        assertThat(reply.body()).doesNotContain("hunter2", "Exception", "java.");
-        Problem problem = ApiJson.MAPPER.readValue(reply.body(), Problem.class);
+        assertThat(response.body()).doesNotContain("hunter2", "Exception", "java.");
+        Problem problem = ApiJson.MAPPER.readValue(response.body(), Problem.class);
         assertThat(problem).isEqualTo(Problem.of(status, code, problem.detail()));
         assertThat(SERVICE.changes).hasValue(0);
         return problem;
@@ -80,17 +82,20 @@ class VersionedApiTest {
                 "Content-Type: nonsense"
             })
     void recordsAreReadAndWrittenInSnakeCase(String header) throws IOException {
-        Wire.Reply reply = create(VALID, AUTHORIZATION, "Tamada-Operator: ann", header);
-        assertThat(reply.status()).isEqualTo(201);
-        assertThat(reply.head()).contains("content-type: application/json");
-        assertThat(reply.body())
+        RawClient.RawClientResponse response =
+                create(VALID, AUTHORIZATION, "Tamada-Operator: ann", header);
+        assertThat(response.status()).isEqualTo(201);
+        assertThat(response.head()).contains("content-type: application/json");
+        assertThat(response.body())
                 .isEqualTo(
                         "{\"database_name\":\"shop\",\"created_by\":\"ann (127.0.0.1)\",\"created_at\":\"1970-01-01T00:00:00Z\"}");
     }
 
     @Test
     void aPublicEndpointBindsDecodedParametersAndOmitsNullFields() throws IOException {
-        assertThat(Wire.once(port, "GET", "/v1/samples/named/a%20b+%25/?second=1&x={|}").body())
+        assertThat(
+                        RawClient.once(port, "GET", "/v1/samples/named/a%20b+%25/?second=1&x={|}")
+                                .body())
                 .isEqualTo("{\"database_name\":\"a b+%\",\"created_at\":\"1970-01-01T00:00:01Z\"}");
     }
 
@@ -112,7 +117,7 @@ class VersionedApiTest {
     })
     void everyErrorIsAProblemDocument(String method, String path, int status, String code)
             throws IOException {
-        assertProblem(Wire.command(port, method, path, "", AUTHORIZATION), status, code);
+        assertProblem(RawClient.command(port, method, path, "", AUTHORIZATION), status, code);
     }
 
     @ParameterizedTest
@@ -136,9 +141,9 @@ class VersionedApiTest {
 
     @Test
     void anOversizedBodyIsRefusedWithTheLimit() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send("POST /v1/samples HTTP/1.1\r\nHost: x\r\nContent-Length: 2000000\r\n\r\n");
-            assertThat(assertProblem(wire.reply("POST"), 413, "request_too_large").detail())
+            assertThat(assertProblem(wire.response("POST"), 413, "request_too_large").detail())
                     .contains("1048576");
         }
     }
@@ -149,20 +154,20 @@ class VersionedApiTest {
         try (GZIPOutputStream gzip = new GZIPOutputStream(body)) {
             gzip.write(new byte[2_000_000]);
         }
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             wire.send(
                     "POST /v1/samples HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s"
                             .formatted(
                                     AUTHORIZATION,
                                     body.size(),
                                     body.toString(StandardCharsets.ISO_8859_1)));
-            assertProblem(wire.reply("POST"), 413, "request_too_large");
+            assertProblem(wire.response("POST"), 413, "request_too_large");
         }
     }
 
     @Test
     void aChangeRequiresCredentials() throws IOException {
-        Wire.Reply anonymous = create(VALID);
+        RawClient.RawClientResponse anonymous = create(VALID);
         assertProblem(anonymous, 401, "unauthenticated");
         assertThat(anonymous.head()).contains("www-authenticate: basic");
         assertProblem(
@@ -178,37 +183,37 @@ class VersionedApiTest {
 
     @Test
     void aControllerIsOffTheEventLoopAlsoWhenTheBodyArrivesLate() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             String body = "{\"role_name\":\"a\"}";
             wire.send(
                     "POST /v1/samples/thread HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\n%s\r\nContent-Length: %d\r\n\r\n"
                             .formatted(AUTHORIZATION, body.length()));
-            assertThat(wire.reply("POST").status()).isEqualTo(100);
+            assertThat(wire.response("POST").status()).isEqualTo(100);
             wire.send(body);
-            assertThat(wire.reply("POST").body()).startsWith("[\"rest-");
+            assertThat(wire.response("POST").body()).startsWith("[\"rest-");
         }
     }
 
     @Test
     void aBlockedEndpointOccupiesLimitedThreadsAndDelaysNoOther() throws Exception {
-        List<Wire> clients = new ArrayList<>();
+        List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 100; i++) {
-                clients.add(new Wire(port));
+                clients.add(new RawClient(port));
                 clients.getLast().send("GET /v1/samples/blocking HTTP/1.1\r\nHost: x\r\n\r\n");
             }
             assertThat(SERVICE.blocked.tryAcquire(32, 20, TimeUnit.SECONDS)).isTrue();
-            assertThat(Wire.once(port, "GET", "/primary").status()).isEqualTo(200);
-            assertThat(Wire.once(port, "GET", "/patroni").status()).isEqualTo(200);
-            assertThat(Wire.command(port, "POST", "/failsafe", "{}", AUTHORIZATION).body())
+            assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
+            assertThat(RawClient.once(port, "GET", "/patroni").status()).isEqualTo(200);
+            assertThat(RawClient.command(port, "POST", "/failsafe", "{}", AUTHORIZATION).body())
                     .contains("leader's name");
             assertThat(SERVICE.blocked.availablePermits()).isZero();
             SERVICE.release.countDown();
-            for (Wire client : clients) {
-                assertThat(client.reply("GET").body()).isEqualTo("[]");
+            for (RawClient client : clients) {
+                assertThat(client.response("GET").body()).isEqualTo("[]");
             }
         } finally {
-            for (Wire client : clients) {
+            for (RawClient client : clients) {
                 client.close();
             }
         }

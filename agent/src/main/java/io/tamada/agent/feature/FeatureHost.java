@@ -117,26 +117,26 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
     /// Asks all features concurrently for their checks and their status.
     @Override
     public List<FeatureReport> reports() {
-        List<Supplier<FeatureReport>> pending = features.stream().map(FeatureHost::ask).toList();
+        List<Supplier<FeatureReport>> pending = features.stream().map(FeatureHost::query).toList();
         return pending.stream()
                 .map(Supplier::get)
                 .sorted(Comparator.comparing(FeatureReport::name))
                 .toList();
     }
 
-    private static Supplier<FeatureReport> ask(HostedFeature hosted) {
+    private static Supplier<FeatureReport> query(HostedFeature hosted) {
         Feature feature = hosted.running();
         if (feature == null) {
             return () -> report(hosted, null, null);
         }
-        PendingCall<List<Diagnosis.Finding>> checks = hosted.queries().checks(feature);
+        PendingCall<List<Diagnosis.DoctorFinding>> checks = hosted.queries().checks(feature);
         PendingCall<JsonNode> status = hosted.queries().status(feature);
         return () -> report(hosted, checks.await(), status.await());
     }
 
     private static FeatureReport report(
             HostedFeature hosted,
-            @Nullable List<Diagnosis.Finding> checks,
+            @Nullable List<Diagnosis.DoctorFinding> checks,
             @Nullable JsonNode status) {
         Diagnosis all = new Diagnosis();
         hosted.supervisor().report(all);
@@ -152,12 +152,12 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
                 status == null || status.isNull() ? null : status);
     }
 
-    private static FeatureCheck check(Diagnosis.Finding finding) {
+    private static FeatureCheck check(Diagnosis.DoctorFinding finding) {
         return new FeatureCheck(
                 CheckGrade.valueOf(finding.grade().name()),
                 finding.about(),
                 finding.text(),
-                finding.cure());
+                finding.hint());
     }
 
     /// Returns the features' metrics, without those of a feature that throws or hangs.

@@ -23,11 +23,11 @@ final class FeatureProblems {
 
     private static final String HINT = "see the agent's log on that member for details";
 
-    private record Problem(
+    private record RecordedProblem(
             String text, long count, Monotonic at, Monotonic loggedAt, boolean resolved) {}
 
     private final TimeSource clock;
-    private final Map<String, Problem> problems = new LinkedHashMap<>();
+    private final Map<String, RecordedProblem> problems = new LinkedHashMap<>();
 
     FeatureProblems(TimeSource clock) {
         this.clock = clock;
@@ -42,23 +42,24 @@ final class FeatureProblems {
                 problems.containsKey(activity) || problems.size() < MAX_ACTIVITIES
                         ? activity
                         : "another activity";
-        Problem last = problems.get(key);
-        Problem next =
+        RecordedProblem last = problems.get(key);
+        RecordedProblem next =
                 last == null
-                        ? new Problem(text, 1, now, now, false)
-                        : new Problem(text, last.count() + 1, now, last.loggedAt(), false);
+                        ? new RecordedProblem(text, 1, now, now, false)
+                        : new RecordedProblem(text, last.count() + 1, now, last.loggedAt(), false);
         boolean logs = last == null || now.isAtOrAfter(last.loggedAt().plus(LOG_INTERVAL));
-        problems.put(key, logs ? new Problem(text, next.count(), now, now, false) : next);
+        problems.put(key, logs ? new RecordedProblem(text, next.count(), now, now, false) : next);
         return logs ? describe(key, next) : null;
     }
 
     /// Records that the activity has succeeded.
     synchronized void resolve(String activity) {
-        Problem last = problems.get(activity);
+        RecordedProblem last = problems.get(activity);
         if (last != null && !last.resolved()) {
             problems.put(
                     activity,
-                    new Problem(last.text(), last.count(), clock.now(), last.loggedAt(), true));
+                    new RecordedProblem(
+                            last.text(), last.count(), clock.now(), last.loggedAt(), true));
         }
     }
 
@@ -80,7 +81,7 @@ final class FeatureProblems {
                 .removeIf(old -> old.resolved() && now.isAtOrAfter(old.at().plus(RETENTION)));
     }
 
-    private static String describe(String activity, Problem problem) {
+    private static String describe(String activity, RecordedProblem problem) {
         return activity
                 + " "
                 + problem.text()

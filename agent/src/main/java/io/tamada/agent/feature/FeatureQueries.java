@@ -23,7 +23,7 @@ final class FeatureQueries {
     private final Supplier<AgentSettings> settings;
     private final FeatureTimeouts timeouts;
     private final SharedQuery<JsonNode> status = new SharedQuery<>("status");
-    private final SharedQuery<List<Diagnosis.Finding>> checks = new SharedQuery<>("check");
+    private final SharedQuery<List<Diagnosis.DoctorFinding>> checks = new SharedQuery<>("check");
     private final SharedQuery<MetricSnapshots> metrics = new SharedQuery<>("metrics");
     private volatile @Nullable Callable<MetricSnapshots> scrape;
 
@@ -40,7 +40,7 @@ final class FeatureQueries {
         return status.submit(() -> ApiJson.MAPPER.valueToTree(feature.status()));
     }
 
-    PendingCall<List<Diagnosis.Finding>> checks(Feature feature) {
+    PendingCall<List<Diagnosis.DoctorFinding>> checks(Feature feature) {
         return checks.submit(
                 () -> {
                     Diagnosis diagnosis = new Diagnosis();

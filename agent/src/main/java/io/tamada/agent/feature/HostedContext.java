@@ -10,8 +10,8 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
-import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.RestSettings;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ final class HostedContext implements FeatureContext {
     }
 
     @Override
-    public RestSettings restSettings() {
+    public RestServerSettings restSettings() {
         return agent.restSettings().get();
     }
 
@@ -123,7 +123,7 @@ final class HostedContext implements FeatureContext {
     }
 
     @Override
-    public WebQuestions http() {
+    public WebRequests http() {
         return agent.http();
     }
 

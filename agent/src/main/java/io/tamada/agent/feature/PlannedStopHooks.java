@@ -2,7 +2,7 @@ package io.tamada.agent.feature;
 
 import io.tamada.agent.feature.FeatureSupervisor.PendingCall;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.port.Poolers;
@@ -34,7 +34,7 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
     private static final String BEFORE_STOP = "beforeStop";
 
     private final FeatureHost host;
-    private final SnapshotBoard snapshots;
+    private final SnapshotHolder snapshots;
     private final TimeSource clock;
     private final Runnable wakeLoop;
 
@@ -43,7 +43,7 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
     private @Nullable PoolerPause result;
 
     public PlannedStopHooks(
-            FeatureHost host, SnapshotBoard snapshots, TimeSource clock, Runnable wakeLoop) {
+            FeatureHost host, SnapshotHolder snapshots, TimeSource clock, Runnable wakeLoop) {
         this.host = host;
         this.snapshots = snapshots;
         this.clock = clock;
@@ -88,7 +88,7 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
         }
         String refusal = null;
         for (HookCall call : current.calls()) {
-            HookAnswer answer = call.answer.get();
+            HookResult answer = call.answer.get();
             if (answer == null) {
                 return result;
             }
@@ -99,7 +99,7 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
     }
 
     @Override
-    public String describe(Member stopped, Duration within) {
+    public String describe(Member stopped, Duration timeout) {
         List<PendingCall<String>> calls = new ArrayList<>();
         for (HostedFeature feature : host.hosted()) {
             if (feature.running() instanceof PlannedStopHook hook) {
@@ -108,7 +108,7 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
                                 .submit(
                                         "describeStop",
                                         DESCRIBE_TIMEOUT,
-                                        () -> hook.describeStop(stopped, within)));
+                                        () -> hook.describeStop(stopped, timeout)));
             }
         }
         return calls.stream()
@@ -117,13 +117,13 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
                 .collect(Collectors.joining());
     }
 
-    private record HookAnswer(@Nullable String refusal) {}
+    private record HookResult(@Nullable String refusal) {}
 
     /// One hook's part of an attempt. Only its first answer is used.
     private final class HookCall {
 
         private final FeatureSupervisor supervisor;
-        private final AtomicReference<@Nullable HookAnswer> answer = new AtomicReference<>();
+        private final AtomicReference<@Nullable HookResult> answer = new AtomicReference<>();
         private @Nullable Thread thread;
 
         HookCall(FeatureSupervisor supervisor) {
@@ -144,13 +144,13 @@ public final class PlannedStopHooks implements Poolers, PlannedStopReport {
         }
 
         void answer(@Nullable String refusal) {
-            if (answer.compareAndSet(null, new HookAnswer(refusal))) {
+            if (answer.compareAndSet(null, new HookResult(refusal))) {
                 wakeLoop.run();
             }
         }
 
         void abandon(Duration timeout) {
-            if (answer.compareAndSet(null, new HookAnswer(null))) {
+            if (answer.compareAndSet(null, new HookResult(null))) {
                 supervisor.problem(
                         "thread " + BEFORE_STOP,
                         "did not answer within %d ms, so the planned stop did not wait for it"

@@ -1,8 +1,8 @@
 package io.tamada.agent.fencing;
 
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
-import io.tamada.core.fencing.FencingStatus.State;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
+import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.TimeSource;
@@ -33,7 +33,7 @@ public final class LinuxWatchdog {
 
     private static final Duration FAILURE_COUNTS_FOR = Duration.ofMinutes(1);
 
-    private final Mode mode;
+    private final FencingMode mode;
     private final int marginSeconds;
     private final WatchdogDevice device;
     private final TimeSource time;
@@ -51,19 +51,20 @@ public final class LinuxWatchdog {
     private @Nullable Monotonic failedAt;
 
     /// @param marginSeconds the time from the reset to the lease's expiry; -1 means half the ttl.
-    public LinuxWatchdog(Mode mode, int marginSeconds, WatchdogDevice device, TimeSource time) {
+    public LinuxWatchdog(
+            FencingMode mode, int marginSeconds, WatchdogDevice device, TimeSource time) {
         this.mode = mode;
         this.marginSeconds = marginSeconds;
         this.device = device;
         this.time = time;
     }
 
-    Mode mode() {
+    FencingMode mode() {
         return mode;
     }
 
     /// Returns the state of this fencing layer.
-    public Rung rung() {
+    public Layer layer() {
         if (!open) {
             String unusable = device.whyUnusable();
             // An old failure expires, because an ineligible member never reopens the device.
@@ -71,9 +72,14 @@ public final class LinuxWatchdog {
                     failedAt != null && time.now().isAtOrAfter(failedAt.plus(FAILURE_COUNTS_FOR));
             note(unusable != null ? unusable : failedAt == null || isOld ? null : missing);
         }
-        State state = open ? State.ARMED : State.READY;
-        return new Rung(
-                mode, missing == null ? state : State.UNAVAILABLE, missing, missingSince, 0, 0);
+        LayerState state = open ? LayerState.ARMED : LayerState.READY;
+        return new Layer(
+                mode,
+                missing == null ? state : LayerState.UNAVAILABLE,
+                missing,
+                missingSince,
+                0,
+                0);
     }
 
     /// Restarts the countdown after a confirmed renewal. The first call opens the device.
@@ -170,7 +176,7 @@ public final class LinuxWatchdog {
             missingSince = null;
         } else if (missingSince == null) {
             missingSince = time.now();
-            LOG.atLevel(mode == Mode.REQUIRED ? Level.WARN : Level.INFO)
+            LOG.atLevel(mode == FencingMode.REQUIRED ? Level.WARN : Level.INFO)
                     .log("watchdog: {}", failure);
         }
         missing = failure;

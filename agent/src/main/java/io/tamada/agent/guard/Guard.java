@@ -1,12 +1,12 @@
 package io.tamada.agent.guard;
 
-import io.tamada.agent.guard.GuardFrames.Reply;
-import io.tamada.agent.guard.GuardFrames.Request;
-import io.tamada.agent.guard.GuardFrames.State;
-import io.tamada.agent.guard.GuardMailbox.Order;
+import io.tamada.agent.guard.GuardFrames.GuardCommand;
+import io.tamada.agent.guard.GuardFrames.GuardResponse;
+import io.tamada.agent.guard.GuardFrames.GuardState;
+import io.tamada.agent.guard.GuardMailbox.GuardRequest;
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixKill;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// A dedicated thread connects to the guard that a previous run of this agent left, or starts a new
 /// one, and forwards the HA loop's requests to it. If the guard is lost, the thread starts a
 /// replacement and immediately sends it the latest request. The HA loop waits at most
-/// [#CONFIRM_WITHIN] for a confirmation.
+/// [#CONFIRMATION_TIMEOUT] for a confirmation.
 ///
 /// The guard is never disarmed merely because the agent exits. Only the HA loop decides that, from
 /// its observations.
@@ -40,43 +40,43 @@ public final class Guard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
 
-    static final Duration CONFIRM_WITHIN = Duration.ofMillis(300);
+    static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(300);
 
-    private static final Duration ASK_EVERY = Duration.ofSeconds(1);
-    private static final Duration ASK_DISARMED_EVERY = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration DISARMED_POLL_INTERVAL = Duration.ofSeconds(5);
     private static final Duration ANSWER_ROUND = Duration.ofMillis(50);
 
     /// This limit is a number of rounds and not a duration. After the whole machine was frozen, the
     /// clock has advanced, but the guard must still get a chance to run.
-    private static final int SILENT_ROUNDS = 40;
+    private static final int UNRESPONSIVE_ROUNDS = 40;
 
     /// A process that survives SIGKILL for this many rounds is blocked in disk I/O.
     private static final int DYING_ROUNDS = 40;
 
-    private static final long NEVER_STRUCK = -1;
+    private static final long NEVER_FIRED = -1;
 
-    private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long FIRST_RETRY_DELAY_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long MAX_RETRY_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
     /// @param lateness how long after the deadline the guard acted.
-    public record Strike(Instant at, Duration lateness) {}
+    public record FencingEvent(Instant at, Duration lateness) {}
 
-    private final GuardProgram program;
-    private final GuardPlace place;
+    private final GuardBinary binary;
+    private final GuardDirectory place;
     private final Supplier<String> dataDirectory;
     private final Supplier<@Nullable String> unseen;
     private final GuardMailbox desk;
     private final TimeSource time;
-    private final Consumer<Strike> struck;
-    private final Thread keeper;
+    private final Consumer<FencingEvent> onFencing;
+    private final Thread thread;
     private volatile boolean closed;
     private volatile @Nullable GuardLink link;
     private volatile @Nullable Monotonic unseenSince;
 
     private List<UnixDomainSocketAddress> strangers = List.of();
     private boolean hadOne;
-    private State seen = State.DISARMED;
-    private long seenLateness = NEVER_STRUCK;
+    private GuardState seen = GuardState.DISARMED;
+    private long seenLateness = NEVER_FIRED;
     private String lastFailure = "";
 
     /// @param directory the directory for the guard's socket; private to this user.
@@ -84,35 +84,35 @@ public final class Guard implements AutoCloseable {
     ///     instance's processes.
     /// @param unseen returns why the guard would not find those processes, or null if it would. The
     ///     guard searches for them in the same way as this process.
-    /// @param struck called on the guard's manager thread when the deadline has passed and the
+    /// @param onFencing called on the guard's manager thread when the deadline has passed and the
     ///     guard has stopped the server. The reported time is wall-clock time.
     public Guard(
-            GuardProgram program,
+            GuardBinary binary,
             Path directory,
             Supplier<String> dataDirectory,
             Supplier<@Nullable String> unseen,
-            Mode mode,
+            FencingMode mode,
             TimeSource time,
-            Consumer<Strike> struck) {
-        this.program = program;
-        this.place = new GuardPlace(directory);
+            Consumer<FencingEvent> onFencing) {
+        this.binary = binary;
+        this.place = new GuardDirectory(directory);
         this.dataDirectory = dataDirectory;
         this.unseen = unseen;
         this.desk = new GuardMailbox(mode, time);
         this.time = time;
-        this.struck = struck;
-        this.keeper = Thread.ofPlatform().name("guard").daemon(true).unstarted(this::keep);
+        this.onFencing = onFencing;
+        this.thread = Thread.ofPlatform().name("guard").daemon(true).unstarted(this::keep);
     }
 
     public void start() {
         strangers = place.strangers();
-        keeper.start();
+        thread.start();
     }
 
     /// Whether a guard is running in this directory.
     public static boolean standsIn(Path directory) {
         try {
-            return GuardPlace.isGuard(new GuardPlace(directory).pid());
+            return GuardDirectory.isGuard(new GuardDirectory(directory).pid());
         } catch (IOException never) {
             return false;
         }
@@ -121,9 +121,9 @@ public final class Guard implements AutoCloseable {
     /// Terminates the guards that earlier agents have left. An armed one must not fence the server
     /// after the guard has been turned off.
     public static void retireAll(Path directory) {
-        GuardPlace place = new GuardPlace(directory);
+        GuardDirectory place = new GuardDirectory(directory);
         try (SocketChannel own = place.connect()) {
-            int _ = own.write(GuardFrames.request(Request.RETIRE, 0, 0, 0));
+            int _ = own.write(GuardFrames.request(GuardCommand.RETIRE, 0, 0, 0));
         } catch (IOException nobody) {
             LOG.debug("no guard to retire in {}", directory);
         }
@@ -135,13 +135,13 @@ public final class Guard implements AutoCloseable {
     /// @return true if no process of the instance is left and none can survive until an agent
     ///     returns.
     public static boolean expire(Path directory) {
-        try (GuardLink guard = new GuardLink(new GuardPlace(directory).connect())) {
+        try (GuardLink guard = new GuardLink(new GuardDirectory(directory).connect())) {
             for (int round = 0; round < DYING_ROUNDS; round++) {
-                Reply reply = answer(guard, guard.send(Request.EXPIRE, 0, 0));
-                if (reply == null || reply.state() != State.FIRED) {
+                GuardResponse response = answer(guard, guard.send(GuardCommand.EXPIRE, 0, 0));
+                if (response == null || response.state() != GuardState.FIRED) {
                     return false;
                 }
-                if (reply.cleared()) {
+                if (response.cleared()) {
                     return true;
                 }
                 LockSupport.parkNanos(ANSWER_ROUND.toNanos());
@@ -156,32 +156,32 @@ public final class Guard implements AutoCloseable {
     ///
     /// @return null if the guard has confirmed it and can enforce it; otherwise the reason.
     public @Nullable String arm(Monotonic quitBy, Monotonic killBy) {
-        String failed = tell(Request.ARM, quitBy.nanos(), killBy.nanos());
+        String failed = send(GuardCommand.ARM, quitBy.nanos(), killBy.nanos());
         return failed == null ? unseen.get() : failed;
     }
 
     /// @return null if the guard has confirmed that it is disarmed; otherwise why it has not.
     public @Nullable String disarm() {
-        return tell(Request.DISARM, 0, 0);
+        return send(GuardCommand.DISARM, 0, 0);
     }
 
-    private @Nullable String tell(Request request, long quitAt, long killAt) {
+    private @Nullable String send(GuardCommand request, long quitAt, long killAt) {
         long number = desk.post(request, quitAt, killAt);
         GuardLink current = link;
         if (current != null) {
             current.wake();
         }
-        return desk.await(number, CONFIRM_WITHIN);
+        return desk.await(number, CONFIRMATION_TIMEOUT);
     }
 
     /// Returns the guard's state. A guard that would not find the server is reported as
     /// unavailable.
-    public Rung rung() {
-        Rung rung = desk.rung();
+    public Layer layer() {
+        Layer layer = desk.layer();
         String reason = unseen.get();
-        if (reason == null || rung.state() == FencingStatus.State.UNAVAILABLE) {
+        if (reason == null || layer.state() == FencingStatus.LayerState.UNAVAILABLE) {
             unseenSince = null;
-            return rung;
+            return layer;
         }
         Monotonic since = unseenSince;
         if (since == null) {
@@ -189,13 +189,13 @@ public final class Guard implements AutoCloseable {
             unseenSince = since;
             LOG.error("guard: {}", reason);
         }
-        return new Rung(
-                rung.mode(),
-                FencingStatus.State.UNAVAILABLE,
+        return new Layer(
+                layer.mode(),
+                FencingStatus.LayerState.UNAVAILABLE,
                 reason,
                 since,
-                rung.kills(),
-                rung.repairs());
+                layer.kills(),
+                layer.repairs());
     }
 
     @Override
@@ -205,19 +205,19 @@ public final class Guard implements AutoCloseable {
         if (current != null) {
             current.wake();
         }
-        LockSupport.unpark(keeper);
+        LockSupport.unpark(thread);
     }
 
     private void keep() {
-        long pause = FIRST_PAUSE_NANOS;
+        long pause = FIRST_RETRY_DELAY_NANOS;
         while (!closed) {
             try (GuardLink connected = connected()) {
                 if (connected == null) {
                     LockSupport.parkNanos(pause);
-                    pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+                    pause = Math.min(2 * pause, MAX_RETRY_DELAY_NANOS);
                     continue;
                 }
-                pause = FIRST_PAUSE_NANOS;
+                pause = FIRST_RETRY_DELAY_NANOS;
                 link = connected;
                 serve(connected);
             } catch (IOException gone) {
@@ -231,7 +231,7 @@ public final class Guard implements AutoCloseable {
             } catch (RuntimeException bug) {
                 desk.absent(bug.toString(), false);
                 LOG.error("guard: it could not be kept; trying again", bug);
-                LockSupport.parkNanos(LONGEST_PAUSE_NANOS);
+                LockSupport.parkNanos(MAX_RETRY_DELAY_NANOS);
             } finally {
                 link = null;
             }
@@ -242,12 +242,12 @@ public final class Guard implements AutoCloseable {
     /// null if none is available now.
     private @Nullable GuardLink connected() throws InterruptedException {
         String directory = dataDirectory.get();
-        GuardLink living = greeted(directory);
+        GuardLink living = handshake(directory);
         if (living != null) {
             return living;
         }
-        String failure = program.start(place.directory(), directory);
-        GuardLink started = failure == null ? greeted(directory) : null;
+        String failure = binary.start(place.directory(), directory);
+        GuardLink started = failure == null ? handshake(directory) : null;
         if (started == null) {
             String reason = failure == null ? "it does not answer" : failure;
             desk.absent(reason, true);
@@ -259,20 +259,20 @@ public final class Guard implements AutoCloseable {
         return started;
     }
 
-    private @Nullable GuardLink greeted(String directory) {
+    private @Nullable GuardLink handshake(String directory) {
         GuardLink candidate = null;
         try {
             candidate = new GuardLink(place.connect());
-            long asked = candidate.send(Request.STATE, 0, 0);
-            Reply reply = answer(candidate, asked);
-            if (reply == null) {
-                endHungOne();
-            } else if (reply.directoryHash() != GuardFrames.hash(directory)) {
+            long asked = candidate.send(GuardCommand.STATE, 0, 0);
+            GuardResponse response = answer(candidate, asked);
+            if (response == null) {
+                killHungGuard();
+            } else if (response.directoryHash() != GuardFrames.hash(directory)) {
                 LOG.warn("guard: it watches another directory; putting another in its place");
-                long farewell = candidate.send(Request.RETIRE, 0, 0);
-                Reply _ = answer(candidate, farewell);
+                long farewell = candidate.send(GuardCommand.RETIRE, 0, 0);
+                GuardResponse _ = answer(candidate, farewell);
             } else {
-                welcome(reply);
+                welcome(response);
                 return candidate;
             }
         } catch (IOException nobodyListens) {
@@ -284,33 +284,33 @@ public final class Guard implements AutoCloseable {
         return null;
     }
 
-    private void welcome(Reply reply) {
-        desk.present(reply, hadOne);
+    private void welcome(GuardResponse response) {
+        desk.present(response, hadOne);
         LOG.info(
                 "guard: it stands, {}{}",
-                reply.state().name().toLowerCase(java.util.Locale.ROOT),
-                reply.memoryLocked() ? "" : "; its memory could not be locked (see ulimit -l)");
+                response.state().name().toLowerCase(java.util.Locale.ROOT),
+                response.memoryLocked() ? "" : "; its memory could not be locked (see ulimit -l)");
         hadOne = true;
         lastFailure = "";
-        tellStrike(reply, true);
+        reportFencing(response, true);
     }
 
-    private static @Nullable Reply answer(GuardLink to, long sequence) throws IOException {
-        for (int round = 0; round < SILENT_ROUNDS; round++) {
-            Reply reply = to.receive(ANSWER_ROUND);
-            if (reply != null && reply.sequence() == sequence) {
-                return reply;
+    private static @Nullable GuardResponse answer(GuardLink to, long sequence) throws IOException {
+        for (int round = 0; round < UNRESPONSIVE_ROUNDS; round++) {
+            GuardResponse response = to.receive(ANSWER_ROUND);
+            if (response != null && response.sequence() == sequence) {
+                return response;
             }
         }
         return null;
     }
 
     /// Kills an unresponsive guard, because it prevents a working one from starting.
-    private void endHungOne() throws IOException {
+    private void killHungGuard() throws IOException {
         long pid = place.pid();
-        if (GuardPlace.isGuard(pid)) {
+        if (GuardDirectory.isGuard(pid)) {
             LOG.warn("guard: process {} does not answer; ending it", pid);
-            PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+            PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
         }
     }
 
@@ -318,29 +318,31 @@ public final class Guard implements AutoCloseable {
         String directory = dataDirectory.get();
         while (!closed) {
             if (!directory.equals(dataDirectory.get())) {
-                long _ = to.send(Request.RETIRE, 0, 0);
+                long _ = to.send(GuardCommand.RETIRE, 0, 0);
                 throw new IOException("the data directory is another now");
             }
-            Order order = desk.open();
+            GuardRequest request = desk.open();
             long sent =
-                    order == null
-                            ? to.send(Request.STATE, 0, 0)
-                            : to.send(order.request(), order.quitAt(), order.killAt());
-            Reply reply = answer(to, sent);
-            if (reply == null) {
-                endHungOne();
+                    request == null
+                            ? to.send(GuardCommand.STATE, 0, 0)
+                            : to.send(request.command(), request.quitAt(), request.killAt());
+            GuardResponse response = answer(to, sent);
+            if (response == null) {
+                killHungGuard();
                 throw new IOException("it does not answer");
             }
-            desk.answered(reply, order == null ? 0 : order.number());
-            if (order != null && !strangers.isEmpty()) {
+            desk.answered(response, request == null ? 0 : request.number());
+            if (request != null && !strangers.isEmpty()) {
                 retire(strangers);
                 strangers = List.of();
             }
-            tellStrike(reply, false);
+            reportFencing(response, false);
             if (desk.open() == null) {
-                Reply _ =
+                GuardResponse _ =
                         to.receive(
-                                reply.state() == State.DISARMED ? ASK_DISARMED_EVERY : ASK_EVERY);
+                                response.state() == GuardState.DISARMED
+                                        ? DISARMED_POLL_INTERVAL
+                                        : POLL_INTERVAL);
             }
         }
     }
@@ -348,24 +350,24 @@ public final class Guard implements AutoCloseable {
     /// Reports each fencing event once. This includes an event from before this agent started, and
     /// one after which the guard was disarmed before the next poll. The event is reported even if
     /// no process needed SIGKILL, which is the only signal that the guard counts.
-    private void tellStrike(Reply reply, boolean first) {
-        boolean struckNow = reply.state() == State.FIRED && seen != State.FIRED;
-        boolean struckBetween = !first && reply.latenessNanos() != seenLateness;
-        seen = reply.state();
-        seenLateness = reply.latenessNanos();
+    private void reportFencing(GuardResponse response, boolean first) {
+        boolean struckNow = response.state() == GuardState.FIRED && seen != GuardState.FIRED;
+        boolean struckBetween = !first && response.latenessNanos() != seenLateness;
+        seen = response.state();
+        seenLateness = response.latenessNanos();
         if (!struckNow && !struckBetween) {
             return;
         }
         Instant at = Instant.now();
-        if (seen == State.FIRED) {
-            at = at.minus(new Monotonic(reply.killAtNanos()).until(time.now()));
+        if (seen == GuardState.FIRED) {
+            at = at.minus(new Monotonic(response.killAtNanos()).until(time.now()));
         }
         LOG.warn(
                 "guard: it has ended the server: no agent renewed the deadline, which passed at {}"
                         + " (SIGQUIT went first; {} processes needed SIGKILL since this guard began)",
                 at.truncatedTo(ChronoUnit.MILLIS),
-                reply.kills());
-        struck.accept(new Strike(at, Duration.ofNanos(reply.latenessNanos())));
+                response.kills());
+        onFencing.accept(new FencingEvent(at, Duration.ofNanos(response.latenessNanos())));
     }
 
     /// Terminates guards of other versions. It is called once the current guard has confirmed a
@@ -373,7 +375,7 @@ public final class Guard implements AutoCloseable {
     private static void retire(List<UnixDomainSocketAddress> guards) {
         for (UnixDomainSocketAddress address : guards) {
             try (SocketChannel stranger = SocketChannel.open(address)) {
-                ByteBuffer farewell = GuardFrames.request(Request.RETIRE, 0, 0, 0);
+                ByteBuffer farewell = GuardFrames.request(GuardCommand.RETIRE, 0, 0, 0);
                 int _ = stranger.write(farewell);
                 LOG.info("guard: sent one of another version away, {}", address);
             } catch (IOException gone) {

@@ -21,7 +21,7 @@ final class GuardFrames {
 
     private GuardFrames() {}
 
-    enum Request {
+    enum GuardCommand {
         STATE(1),
         ARM(2),
         DISARM(3),
@@ -30,12 +30,12 @@ final class GuardFrames {
 
         private final short type;
 
-        Request(int type) {
+        GuardCommand(int type) {
             this.type = (short) type;
         }
     }
 
-    enum State {
+    enum GuardState {
         DISARMED,
         ARMED,
         FIRED
@@ -48,8 +48,8 @@ final class GuardFrames {
     /// @param latenessNanos the delay from the deadline to the first SIGKILL when the guard last
     ///     fired; -1 if it has never fired.
     /// @param directoryHash the hash of the data directory's path.
-    record Reply(
-            State state,
+    record GuardResponse(
+            GuardState state,
             boolean memoryLocked,
             boolean cleared,
             long sequence,
@@ -58,30 +58,30 @@ final class GuardFrames {
             long latenessNanos,
             long directoryHash) {}
 
-    static ByteBuffer request(Request request, long sequence, long quitAt, long killAt) {
+    static ByteBuffer request(GuardCommand request, long sequence, long quitAt, long killAt) {
         ByteBuffer frame = ByteBuffer.allocate(BYTES).order(ByteOrder.nativeOrder());
         frame.putInt(MAGIC).putShort((short) VERSION).putShort(request.type).putLong(sequence);
         frame.putLong(quitAt).putLong(killAt).putLong(0).putLong(0);
         return frame.flip();
     }
 
-    static ByteBuffer emptyReply() {
+    static ByteBuffer emptyResponse() {
         return ByteBuffer.allocate(BYTES).order(ByteOrder.nativeOrder());
     }
 
     /// Returns null if the frame is not a response from a guard of this version.
-    static @Nullable Reply reply(ByteBuffer whole) {
+    static @Nullable GuardResponse response(ByteBuffer whole) {
         ByteBuffer frame = whole.duplicate().order(ByteOrder.nativeOrder()).flip();
         if (frame.getInt() != MAGIC || frame.getShort() != VERSION) {
             return null;
         }
         int state = frame.get();
         int flags = frame.get();
-        if (state < 0 || state >= State.values().length) {
+        if (state < 0 || state >= GuardState.values().length) {
             return null;
         }
-        return new Reply(
-                State.values()[state],
+        return new GuardResponse(
+                GuardState.values()[state],
                 (flags & MEMORY_LOCKED) != 0,
                 (flags & CLEARED) != 0,
                 frame.getLong(),

@@ -1,7 +1,7 @@
 package io.tamada.agent.guard;
 
-import io.tamada.agent.guard.GuardFrames.Reply;
-import io.tamada.agent.guard.GuardFrames.Request;
+import io.tamada.agent.guard.GuardFrames.GuardCommand;
+import io.tamada.agent.guard.GuardFrames.GuardResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -15,7 +15,7 @@ final class GuardLink implements AutoCloseable {
 
     private final SocketChannel channel;
     private final Selector selector;
-    private ByteBuffer incoming = GuardFrames.emptyReply();
+    private ByteBuffer incoming = GuardFrames.emptyResponse();
     private long sequence;
 
     GuardLink(SocketChannel channel) throws IOException {
@@ -26,7 +26,7 @@ final class GuardLink implements AutoCloseable {
     }
 
     /// @return the sequence number that the response will carry.
-    long send(Request request, long quitAt, long killAt) throws IOException {
+    long send(GuardCommand request, long quitAt, long killAt) throws IOException {
         sequence++;
         ByteBuffer frame = GuardFrames.request(request, sequence, quitAt, killAt);
         if (channel.write(frame) != GuardFrames.BYTES) {
@@ -38,7 +38,7 @@ final class GuardLink implements AutoCloseable {
     /// Returns the next response, or null if none arrived within the timeout or [#wake] was called.
     ///
     /// @throws IOException if the guard has exited or the peer is not a guard of this version.
-    @Nullable Reply receive(Duration timeout) throws IOException {
+    @Nullable GuardResponse receive(Duration timeout) throws IOException {
         selector.select(Math.max(1, timeout.toMillis()));
         selector.selectedKeys().clear();
         int count = channel.read(incoming);
@@ -48,12 +48,12 @@ final class GuardLink implements AutoCloseable {
         if (incoming.hasRemaining()) {
             return null;
         }
-        Reply reply = GuardFrames.reply(incoming);
-        incoming = GuardFrames.emptyReply();
-        if (reply == null) {
+        GuardResponse response = GuardFrames.response(incoming);
+        incoming = GuardFrames.emptyResponse();
+        if (response == null) {
             throw new IOException("what answers is no guard of this version");
         }
-        return reply;
+        return response;
     }
 
     /// Ends a wait in [#receive]. Any thread may call this.

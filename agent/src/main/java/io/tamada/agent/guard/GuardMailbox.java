@@ -1,10 +1,10 @@
 package io.tamada.agent.guard;
 
-import io.tamada.agent.guard.GuardFrames.Reply;
-import io.tamada.agent.guard.GuardFrames.Request;
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
-import io.tamada.core.fencing.FencingStatus.State;
+import io.tamada.agent.guard.GuardFrames.GuardCommand;
+import io.tamada.agent.guard.GuardFrames.GuardResponse;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
+import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
@@ -17,35 +17,36 @@ import org.jspecify.annotations.Nullable;
 final class GuardMailbox {
 
     /// A request for the guard. A newer request replaces an older one.
-    record Order(long number, Request request, long quitAt, long killAt) {}
+    record GuardRequest(long number, GuardCommand command, long quitAt, long killAt) {}
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Mode mode;
+    private final FencingMode mode;
     private final TimeSource time;
 
-    private @Nullable Order wanted;
+    private @Nullable GuardRequest wanted;
     private long confirmed;
-    private @Nullable Reply last;
+    private @Nullable GuardResponse last;
     private @Nullable String missing = "it is being started";
     private boolean givenUp;
     private @Nullable Monotonic missingSince;
     private long repairs;
 
-    GuardMailbox(Mode mode, TimeSource time) {
+    GuardMailbox(FencingMode mode, TimeSource time) {
         this.mode = mode;
         this.time = time;
         this.missingSince = time.now();
     }
 
     /// Submits a request and returns its number.
-    long post(Request request, long quitAt, long killAt) {
+    long post(GuardCommand command, long quitAt, long killAt) {
         lock.lock();
         try {
-            Order order =
-                    new Order(wanted == null ? 1 : wanted.number + 1, request, quitAt, killAt);
-            wanted = order;
-            return order.number;
+            GuardRequest request =
+                    new GuardRequest(
+                            wanted == null ? 1 : wanted.number + 1, command, quitAt, killAt);
+            wanted = request;
+            return request.number;
         } finally {
             lock.unlock();
         }
@@ -75,27 +76,27 @@ final class GuardMailbox {
         }
     }
 
-    Rung rung() {
+    Layer layer() {
         lock.lock();
         try {
-            Reply reply = last;
-            long kills = reply == null ? 0 : reply.kills();
-            State state =
-                    missing != null || reply == null
-                            ? State.UNAVAILABLE
-                            : switch (reply.state()) {
-                                case DISARMED -> State.READY;
-                                case ARMED -> State.ARMED;
-                                case FIRED -> State.FIRED;
+            GuardResponse response = last;
+            long kills = response == null ? 0 : response.kills();
+            LayerState state =
+                    missing != null || response == null
+                            ? LayerState.UNAVAILABLE
+                            : switch (response.state()) {
+                                case DISARMED -> LayerState.READY;
+                                case ARMED -> LayerState.ARMED;
+                                case FIRED -> LayerState.FIRED;
                             };
-            return new Rung(mode, state, missing, missingSince, kills, repairs);
+            return new Layer(mode, state, missing, missingSince, kills, repairs);
         } finally {
             lock.unlock();
         }
     }
 
     /// Returns the newest request if the guard has not confirmed it yet.
-    @Nullable Order open() {
+    @Nullable GuardRequest open() {
         lock.lock();
         try {
             return wanted != null && wanted.number > confirmed ? wanted : null;
@@ -106,7 +107,7 @@ final class GuardMailbox {
 
     /// Records that a guard is connected. The newest request is sent again, because the guard may
     /// be a new process.
-    void present(Reply first, boolean repaired) {
+    void present(GuardResponse first, boolean repaired) {
         lock.lock();
         try {
             confirmed = 0;
@@ -122,10 +123,10 @@ final class GuardMailbox {
     }
 
     /// @param number the number of the request that the response confirms, or zero.
-    void answered(Reply reply, long number) {
+    void answered(GuardResponse response, long number) {
         lock.lock();
         try {
-            last = reply;
+            last = response;
             confirmed = Math.max(confirmed, number);
             changed.signalAll();
         } finally {

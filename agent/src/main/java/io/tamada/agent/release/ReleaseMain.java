@@ -2,7 +2,7 @@ package io.tamada.agent.release;
 
 import io.tamada.agent.guard.Guard;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.DeadLeader;
+import io.tamada.dcs.DeadLeaderRelease;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.Objects;
 /// have died. If it fails for any reason, the lease expires as usual.
 public final class ReleaseMain {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TERM_TIMEOUT = Duration.ofSeconds(2);
 
     private ReleaseMain() {}
@@ -24,8 +24,8 @@ public final class ReleaseMain {
         try {
             if (Guard.expire(Path.of(arguments[0]))) {
                 release(
-                        ReleaseOrder.of(
-                                Objects.requireNonNull(System.getenv(ReleaseOrder.VARIABLE))));
+                        ReleaseRequest.of(
+                                Objects.requireNonNull(System.getenv(ReleaseRequest.VARIABLE))));
             }
         } catch (IOException | RuntimeException failure) {
             // The exception's message is not printed, because it may quote the etcd password.
@@ -35,20 +35,20 @@ public final class ReleaseMain {
         }
     }
 
-    private static void release(ReleaseOrder order) {
-        try (EtcdConnection etcd = EtcdConnection.open(order.etcd())) {
-            if (!order.etcdUrls().isEmpty()) {
-                etcd.follow(order::etcdUrls);
+    private static void release(ReleaseRequest request) {
+        try (EtcdConnection etcd = EtcdConnection.open(request.etcd())) {
+            if (!request.etcdUrls().isEmpty()) {
+                etcd.follow(request::etcdUrls);
             }
             // The reason is recorded first, so that the next leader finds it. An agent that
             // reacquires the leader lock removes it.
-            DeadLeader.recordRelease(
-                    new PatroniControlStore(etcd.kv(), order.namespace(), order.scope()),
-                    order.key(),
+            DeadLeaderRelease.recordRelease(
+                    new PatroniControlStore(etcd.kv(), request.namespace(), request.scope()),
+                    request.key(),
                     TERM_TIMEOUT);
-            ClusterKeys keys = new ClusterKeys(order.namespace(), order.scope());
-            if (DeadLeader.release(etcd.kv(), keys, order.key(), PATIENCE)) {
-                System.err.println(DeadLeader.GUARD_RELEASED);
+            ClusterKeys keys = new ClusterKeys(request.namespace(), request.scope());
+            if (DeadLeaderRelease.release(etcd.kv(), keys, request.key(), TIMEOUT)) {
+                System.err.println(DeadLeaderRelease.GUARD_RELEASED);
             }
         }
     }

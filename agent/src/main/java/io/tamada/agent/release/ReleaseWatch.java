@@ -32,10 +32,10 @@ public final class ReleaseWatch implements AutoCloseable {
     private static final String SCRIPT =
             "read _; timeout \"$1\" tail -s 0.05 --pid=\"$2\" -f /dev/null && shift 2 && exec \"$@\"";
 
-    private record Watched(ReleaseOrder order, long postmaster, Duration ttl) {}
+    private record Watched(ReleaseRequest request, long postmaster, Duration ttl) {}
 
     private final Path guardDirectory;
-    private final Function<LeaderKey, ReleaseOrder> orders;
+    private final Function<LeaderKey, ReleaseRequest> requests;
 
     /// Starting a process can block on disk I/O, so it must not happen on the HA loop's thread.
     private final ExecutorService starter =
@@ -45,16 +45,16 @@ public final class ReleaseWatch implements AutoCloseable {
     private volatile @Nullable Watched wanted;
     private volatile @Nullable Process shell;
 
-    public ReleaseWatch(Path guardDirectory, Function<LeaderKey, ReleaseOrder> orders) {
+    public ReleaseWatch(Path guardDirectory, Function<LeaderKey, ReleaseRequest> requests) {
         this.guardDirectory = guardDirectory;
-        this.orders = orders;
+        this.requests = requests;
     }
 
     /// Called on the HA loop's thread after each cycle.
     ///
     /// @param postmaster the postmaster's PID; zero if it is not running.
-    public void observed(Snapshot turn, long postmaster) {
-        LeaderKey key = GuardRelease.key(turn);
+    public void observed(Snapshot snapshot, long postmaster) {
+        LeaderKey key = GuardRelease.key(snapshot);
         if (key != null && postmaster == 0) {
             // The server has died. The shell stays, because this process may die before it steps
             // down.
@@ -63,7 +63,7 @@ public final class ReleaseWatch implements AutoCloseable {
         Watched now =
                 key == null
                         ? null
-                        : new Watched(orders.apply(key), postmaster, turn.timing().ttl());
+                        : new Watched(requests.apply(key), postmaster, snapshot.timing().ttl());
         if (!Objects.equals(now, wanted)) {
             wanted = now;
             starter.execute(this::replaceShell);
@@ -98,7 +98,7 @@ public final class ReleaseWatch implements AutoCloseable {
                 new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
         SupervisedEnvironment.replace(builder.environment());
         builder.environment().put("LC_ALL", "C.UTF-8");
-        builder.environment().put(ReleaseOrder.VARIABLE, watched.order().json());
+        builder.environment().put(ReleaseRequest.VARIABLE, watched.request().json());
         return builder.start();
     }
 

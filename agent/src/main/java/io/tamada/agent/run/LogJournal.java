@@ -40,7 +40,7 @@ public final class LogJournal implements LoopJournal {
     private String lastFailure = "";
     private @Nullable Monotonic lastsSince;
     private boolean warned;
-    private String toldFailure = "";
+    private String loggedFailure = "";
 
     /// @param overrule the command that names this member as the next leader.
     /// @param events receives what the snapshots do not show, and must not block.
@@ -58,7 +58,7 @@ public final class LogJournal implements LoopJournal {
                                 && !decision.because().isEmpty());
         Severity severity = Severity.of(decision.rule());
         if (news) {
-            LOG.atLevel(severity == Severity.GRAVE ? Level.WARN : Level.INFO).log(line(decision));
+            LOG.atLevel(severity == Severity.WARNING ? Level.WARN : Level.INFO).log(line(decision));
             if (decision.rule() == RuleId.RACE_STORE_DOUBTED) {
                 LOG.info("to have this member lead all the same: {}", overrule);
             }
@@ -76,7 +76,7 @@ public final class LogJournal implements LoopJournal {
 
     /// Alternating rules, such as those of a member that waits for a leader, count as one period.
     private void warnWhenItLasts(Decision decision, Severity severity) {
-        if (severity != Severity.GRAVE_WHEN_IT_LASTS) {
+        if (severity != Severity.WARNING_IF_PERSISTENT) {
             lastsSince = null;
             return;
         }
@@ -93,28 +93,28 @@ public final class LogJournal implements LoopJournal {
 
     private String line(Decision decision) {
         String because = decision.because();
-        if (toldFailure.length() > LONG_TEXT) {
-            because = because.replace(toldFailure, toldFailure.substring(0, LONG_TEXT) + "…");
+        if (loggedFailure.length() > LONG_TEXT) {
+            because = because.replace(loggedFailure, loggedFailure.substring(0, LONG_TEXT) + "…");
         }
         return "%s%s [%s]"
                 .formatted(
-                        decision.rule().sentence(),
+                        decision.rule().message(),
                         because.isEmpty() ? "" : ": " + because,
                         decision.rule().code());
     }
 
     @Override
-    public void timingChanged(LeaseTiming inForce, ClusterConfig wanted) {
+    public void timingChanged(LeaseTiming effective, ClusterConfig wanted) {
         String times =
                 "ttl %d s, loop_wait %d s, retry_timeout %d s"
                         .formatted(
-                                inForce.ttl().toSeconds(),
-                                inForce.loopWait().toSeconds(),
-                                inForce.retryTimeout().toSeconds());
+                                effective.ttl().toSeconds(),
+                                effective.loopWait().toSeconds(),
+                                effective.retryTimeout().toSeconds());
         boolean asWanted =
-                inForce.ttl().equals(wanted.ttl())
-                        && inForce.loopWait().equals(wanted.loopWait())
-                        && inForce.retryTimeout().equals(wanted.retryTimeout());
+                effective.ttl().equals(wanted.ttl())
+                        && effective.loopWait().equals(wanted.loopWait())
+                        && effective.retryTimeout().equals(wanted.retryTimeout());
         if (asWanted) {
             LOG.info("lease: {}", times);
         } else {
@@ -140,7 +140,7 @@ public final class LogJournal implements LoopJournal {
 
     @Override
     public void knows(String operationFailure) {
-        toldFailure = operationFailure;
+        loggedFailure = operationFailure;
     }
 
     @Override

@@ -19,7 +19,7 @@ public final class LoopThread {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopThread.class);
 
-    private static final Duration PAUSE_AFTER_BUG = Duration.ofSeconds(1);
+    private static final Duration DELAY_AFTER_BUG = Duration.ofSeconds(1);
 
     private final HaLoop loop;
     private final Waker waker;
@@ -40,7 +40,7 @@ public final class LoopThread {
                 sleep = loop.tick();
             } catch (RuntimeException bug) {
                 LOG.error("a turn of the loop has failed, which is a bug; going on", bug);
-                sleep = PAUSE_AFTER_BUG;
+                sleep = DELAY_AFTER_BUG;
             }
             Action.Exit exit = loop.exit() == null ? otherEnd.get() : loop.exit();
             if (exit != null) {

@@ -6,7 +6,7 @@ import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberProfile;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.slot.SlotName;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class NameCheck {
     private final PeerProbe peers;
     private final BooleanSupplier hasData;
     private boolean asked;
-    private boolean toldOfSlot;
+    private boolean warnedOfSlot;
     private @Nullable String taken;
 
     /// @param hasData whether a data directory exists. A slot name conflict does not prevent a
@@ -48,17 +48,17 @@ public final class NameCheck {
     }
 
     /// Returns the result of the DCS read, or an unreachable result if the name is taken.
-    public ReadOutcome checked(ReadOutcome outcome) {
-        if (outcome instanceof ReadOutcome.View(ClusterView view, _, _)) {
+    public ReadResult checked(ReadResult result) {
+        if (result instanceof ReadResult.View(ClusterView view, _, _)) {
             if (!asked) {
                 taken = whyTaken(view);
             }
-            if (!toldOfSlot) {
-                lookForSlot(view, !asked && !hasData.getAsBoolean());
+            if (!warnedOfSlot) {
+                checkSlot(view, !asked && !hasData.getAsBoolean());
             }
             asked = true;
         }
-        return taken == null ? outcome : new ReadOutcome.Unreachable(taken);
+        return taken == null ? result : new ReadResult.Unreachable(taken);
     }
 
     private @Nullable String whyTaken(ClusterView view) {
@@ -68,17 +68,17 @@ public final class NameCheck {
                 || known.apiUrl().equals(self.apiUrl())) {
             return null;
         }
-        PeerReport report = peers.ask(List.of(known), PROBE_TIMEOUT).getFirst();
+        PeerReport report = peers.query(List.of(known), PROBE_TIMEOUT).getFirst();
         return report instanceof PeerReport.Answered ? taken(self.name(), known.apiUrl()) : null;
     }
 
     /// @param isNew whether this member can still be renamed.
-    private void lookForSlot(ClusterView view, boolean isNew) {
+    private void checkSlot(ClusterView view, boolean isNew) {
         String shared = whySlotShared(view);
         if (shared == null) {
             return;
         }
-        toldOfSlot = true;
+        warnedOfSlot = true;
         if (isNew && taken == null) {
             taken = shared;
         } else {

@@ -4,7 +4,7 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.UnknownKeys;
 import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.LocalParameters;
@@ -33,53 +33,53 @@ public final class ServerConfigCheck implements ConfigCheck {
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
     private final Supplier<AgentSettings> settings;
-    private final Server server;
+    private final CheckedServer server;
 
     /// The checks that the local PostgreSQL performs.
-    public interface Server {
+    public interface CheckedServer {
 
         /// Returns the parameters that the server rejects, each with the reason.
-        SortedMap<String, String> refused(PostgresPart wanted);
+        SortedMap<String, String> refused(PostgresSection wanted);
 
         /// Returns a message for each parameter that is lower than the server's data requires.
-        List<String> tooLittle(PostgresPart wanted);
+        List<String> tooLittle(PostgresSection wanted);
 
         /// Returns a message for each reason why the server would not start with this
         /// configuration.
-        List<String> whyNoStart(PostgresPart wanted);
+        List<String> whyNoStart(PostgresSection wanted);
     }
 
     public ServerConfigCheck(Supplier<AgentSettings> settings, LinuxPostgresControl postgres) {
         this(
                 settings,
-                new Server() {
+                new CheckedServer() {
                     @Override
-                    public SortedMap<String, String> refused(PostgresPart wanted) {
+                    public SortedMap<String, String> refused(PostgresSection wanted) {
                         return postgres.configurationCheck().refused(wanted);
                     }
 
                     @Override
-                    public List<String> tooLittle(PostgresPart wanted) {
+                    public List<String> tooLittle(PostgresSection wanted) {
                         return postgres.configurationCheck().tooLittle(wanted);
                     }
 
                     @Override
-                    public List<String> whyNoStart(PostgresPart wanted) {
+                    public List<String> whyNoStart(PostgresSection wanted) {
                         return postgres.configurationCheck().whyNoStart(wanted);
                     }
                 });
     }
 
-    public ServerConfigCheck(Supplier<AgentSettings> settings, Server server) {
+    public ServerConfigCheck(Supplier<AgentSettings> settings, CheckedServer server) {
         this.settings = settings;
         this.server = server;
     }
 
     /// Changes that do not affect PostgreSQL, such as a pause, skip the slow server checks.
     @Override
-    public List<String> newMistakes(@Nullable String before, String after) {
+    public List<String> newErrors(@Nullable String before, String after) {
         if (before == null) {
-            return mistakes(after);
+            return errors(after);
         }
         SettingsAsWritten was = SettingsAsWritten.of(before);
         SettingsAsWritten is = SettingsAsWritten.of(after);
@@ -87,56 +87,56 @@ public final class ServerConfigCheck implements ConfigCheck {
                 || is.config() == null
                 || !was.config().postgres().equals(is.config().postgres())
                 || !Objects.equals(was.config().remote(), is.config().remote())) {
-            return ConfigCheck.super.newMistakes(before, after);
+            return ConfigCheck.super.newErrors(before, after);
         }
         warnAboutTimes(is.config());
-        List<String> mistakes = new ArrayList<>(is.mistakes());
-        mistakes.removeAll(was.mistakes());
-        return mistakes;
+        List<String> errors = new ArrayList<>(is.errors());
+        errors.removeAll(was.errors());
+        return errors;
     }
 
     @Override
-    public List<String> mistakes(String json) {
+    public List<String> errors(String json) {
         SettingsAsWritten written = SettingsAsWritten.of(json);
-        List<String> mistakes = new ArrayList<>(written.mistakes());
+        List<String> errors = new ArrayList<>(written.errors());
         ClusterConfig config = written.config();
         if (config == null) {
-            return mistakes;
+            return errors;
         }
         warnAboutTimes(config);
         LocalParameters.unusable(config.postgres().parameters())
                 .forEach(
                         (name, expected) ->
-                                mistakes.add(
+                                errors.add(
                                         "postgresql.parameters.%s is '%s', expected %s"
                                                 .formatted(
                                                         name,
                                                         config.postgres().parameters().get(name),
                                                         expected)));
-        PostgresPart wanted = here(config, config.postgres());
+        PostgresSection wanted = here(config, config.postgres());
         SortedMap<String, String> refused = server.refused(wanted);
         refused.forEach(
                 (name, reason) -> {
                     if (reason.contains(UNKNOWN)) {
                         LOG.warn("{}: this server leaves it out", reason);
                     } else if (config.postgres().parameters().containsKey(name)) {
-                        mistakes.add(
+                        errors.add(
                                 "postgresql.parameters."
                                         + name
                                         + ": PostgreSQL would not start with it: "
                                         + reason);
                     }
                 });
-        mistakes.addAll(ofRemote(config.remote()));
-        mistakes.addAll(server.tooLittle(wanted));
+        errors.addAll(ofRemote(config.remote()));
+        errors.addAll(server.tooLittle(wanted));
         List<String> reasons = new ArrayList<>(server.whyNoStart(wanted));
         if (!reasons.isEmpty()) {
             // Problems that come only from this member's local file are not errors of the cluster.
-            reasons.removeAll(server.whyNoStart(here(config, PostgresPart.DEFAULTS)));
+            reasons.removeAll(server.whyNoStart(here(config, PostgresSection.DEFAULTS)));
             reasons.removeIf(reason -> refused.values().stream().anyMatch(reason::contains));
         }
-        mistakes.addAll(reasons);
-        return mistakes;
+        errors.addAll(reasons);
+        return errors;
     }
 
     /// Checks the only `standby_cluster` setting that is copied unchanged to `postgresql.conf`.
@@ -147,7 +147,8 @@ public final class ServerConfigCheck implements ConfigCheck {
         }
         SortedMap<String, String> parameters = new TreeMap<>(Map.of(APPLY_DELAY, delay));
         String reason =
-                server.refused(PostgresPart.DEFAULTS.withParameters(parameters)).get(APPLY_DELAY);
+                server.refused(PostgresSection.DEFAULTS.withParameters(parameters))
+                        .get(APPLY_DELAY);
         return reason == null
                 ? List.of()
                 : List.of(
@@ -158,14 +159,14 @@ public final class ServerConfigCheck implements ConfigCheck {
     }
 
     /// Merges this member's local configuration into the dynamic configuration.
-    private PostgresPart here(ClusterConfig config, PostgresPart dynamic) {
+    private PostgresSection here(ClusterConfig config, PostgresSection dynamic) {
         return settings.get().postgresql().over(dynamic, config.remote());
     }
 
     @Override
     public List<String> newUnknownKeys(@Nullable String before, String after) {
         return UnknownKeys.added(before, after).stream()
-                .map(sentence -> sentence.replace("unknown key, ignored", "unknown key"))
+                .map(message -> message.replace("unknown key, ignored", "unknown key"))
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.tamada.agent.run;
 
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public record StandInMark(Path file) {
 
     public static StandInMark of(Path dataDirectory) {
-        return new StandInMark(PostgresSettings.beside(dataDirectory).resolve("stand-in.lock"));
+        return new StandInMark(
+                InstanceSettings.stateDirectoryOf(dataDirectory).resolve("stand-in.lock"));
     }
 
     /// @return the channel that holds the lock until it is closed; null if another process holds

@@ -17,7 +17,7 @@ class FeatureProblemsTest {
     private List<Diagnosis.Grade> grades() {
         Diagnosis diagnosis = new Diagnosis();
         problems.report("feature x", diagnosis);
-        return diagnosis.findings().stream().map(Diagnosis.Finding::grade).toList();
+        return diagnosis.findings().stream().map(Diagnosis.DoctorFinding::grade).toList();
     }
 
     @Test

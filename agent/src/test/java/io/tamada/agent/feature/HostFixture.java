@@ -3,7 +3,7 @@ package io.tamada.agent.feature;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.AgentFixtures;
@@ -12,7 +12,7 @@ import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.LocalInstance;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.rest.health.FeatureHealthChecks;
@@ -37,7 +37,7 @@ final class HostFixture implements TimeSource, AutoCloseable {
             new FeatureTimeouts(Duration.ofMinutes(1), WAIT, WAIT, WAIT);
 
     final ClusterScene scene = new ClusterScene();
-    final SnapshotBoard snapshots = new SnapshotBoard();
+    final SnapshotHolder snapshots = new SnapshotHolder();
     final AgentSettings settings = AgentFixtures.settings(AgentFixtures.SETTINGS, Path.of("/none"));
     private final Map<String, Supplier<FeatureProvider>> providers = new TreeMap<>();
     private final Semaphore blocked = new Semaphore(0);
@@ -73,7 +73,7 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                         server.settings(),
                                         server.sessions(),
                                         new InstanceProcesses(server.settings().dataDirectory())),
-                                new WebQuestions(),
+                                new WebRequests(),
                                 new FeatureHealthChecks()),
                         TIMEOUTS);
         host.start();

@@ -3,7 +3,7 @@ package io.tamada.agent.feature;
 import static io.tamada.features.api.AgentFixtures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.order.PoolerPause;
 import io.tamada.core.time.Monotonic;
@@ -38,7 +38,7 @@ class PlannedStopHooksTest {
         }
 
         @Override
-        public String describeStop(Member stopped, Duration within) {
+        public String describeStop(Member stopped, Duration timeout) {
             return "\nClients of " + stopped.name() + " have waited.";
         }
     }
@@ -128,7 +128,7 @@ class PlannedStopHooksTest {
                         });
         PlannedStopHooks hooks = pause(host);
         fixture.awaitBlocked();
-        fixture.skip(PoolingSettings.OFF.pauseBudget());
+        fixture.skip(ClusterPoolingSettings.OFF.pauseBudget());
         assertThat(hooks.observe()).isNull();
 
         fixture.skip(PlannedStopHooks.GRACE);

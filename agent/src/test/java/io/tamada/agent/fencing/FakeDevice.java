@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A device that counts nothing down and remembers what it was told.
 final class FakeDevice implements WatchdogDevice {
-    final List<String> told = new ArrayList<>();
+    final List<String> calls = new ArrayList<>();
     @Nullable String unusable;
     boolean stoppable = true;
 
@@ -24,7 +24,7 @@ final class FakeDevice implements WatchdogDevice {
 
     @Override
     public @Nullable String open() {
-        told.add("open");
+        calls.add("open");
         return unusable;
     }
 
@@ -35,20 +35,20 @@ final class FakeDevice implements WatchdogDevice {
 
     @Override
     public int setTimeoutSeconds(int seconds) {
-        told.add("timeout " + seconds);
+        calls.add("timeout " + seconds);
         int rounded = (seconds + roundedUpToSeconds - 1) / roundedUpToSeconds * roundedUpToSeconds;
         return seconds > longestSeconds ? -1 : rounded;
     }
 
     @Override
     public boolean keepAlive() {
-        told.add("alive");
+        calls.add("alive");
         return true;
     }
 
     @Override
     public boolean stop() {
-        told.add("stop");
+        calls.add("stop");
         return !refusesToStop;
     }
 }

@@ -2,8 +2,8 @@ package io.tamada.agent.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.State;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.time.Monotonic;
@@ -18,7 +18,7 @@ class LinuxWatchdogTest {
     private Monotonic now = at(0);
 
     private LinuxWatchdog watchdog(int margin) {
-        return new LinuxWatchdog(Mode.AUTOMATIC, margin, device, () -> now);
+        return new LinuxWatchdog(FencingMode.AUTOMATIC, margin, device, () -> now);
     }
 
     private static LeaseTiming timing(int ttl, int loopWait) {
@@ -37,18 +37,18 @@ class LinuxWatchdogTest {
     @Test
     void theFirstProvenRenewalOpensItAndEveryFurtherOneFeedsIt() {
         LinuxWatchdog watchdog = watchdog(5);
-        assertThat(watchdog.rung().state()).isEqualTo(State.READY);
+        assertThat(watchdog.layer().state()).isEqualTo(LayerState.READY);
         assertThat(watchdog.arm(until(30))).isNull();
         now = at(10);
         assertThat(watchdog.arm(until(40))).isNull();
-        assertThat(device.told).containsExactly("open", "timeout 25", "alive");
-        assertThat(watchdog.rung().state()).isEqualTo(State.ARMED);
+        assertThat(device.calls).containsExactly("open", "timeout 25", "alive");
+        assertThat(watchdog.layer().state()).isEqualTo(LayerState.ARMED);
     }
 
     @Test
     void aMarginOfMinusOneMeansHalfTheTtl() {
         watchdog(-1).arm(until(30));
-        assertThat(device.told).containsExactly("open", "timeout 15");
+        assertThat(device.calls).containsExactly("open", "timeout 15");
     }
 
     /// It would go on counting beyond the end of the lease.
@@ -58,14 +58,14 @@ class LinuxWatchdogTest {
         watchdog.arm(until(30));
         now = at(15);
         assertThat(watchdog.arm(until(39))).isNull();
-        assertThat(device.told).containsExactly("open", "timeout 25");
+        assertThat(device.calls).containsExactly("open", "timeout 25");
     }
 
     @Test
     void itIsNotOpenedByAProofThatIsTooOld() {
         now = at(6);
         assertThat(watchdog(5).arm(until(30))).contains("too late");
-        assertThat(device.told).isEmpty();
+        assertThat(device.calls).isEmpty();
     }
 
     @Test
@@ -73,19 +73,19 @@ class LinuxWatchdogTest {
         LinuxWatchdog watchdog = watchdog(-1);
         watchdog.arm(until(30));
         watchdog.arm(new WriteDeadline.Term(at(20), timing(20, 5)));
-        assertThat(device.told).containsExactly("open", "timeout 15", "timeout 10");
+        assertThat(device.calls).containsExactly("open", "timeout 15", "timeout 10");
     }
 
     @Test
     void underATtlThatPatroniDoesNotHaveItStrikesAfterTheGuard() {
         watchdog(5).arm(new WriteDeadline.Term(at(5), timing(5, 1)));
-        assertThat(device.told).containsExactly("open", "timeout 4");
+        assertThat(device.calls).containsExactly("open", "timeout 4");
     }
 
     @Test
     void aTimeoutBelowTheLoopsRhythmIsRefused() {
         assertThat(watchdog(21).arm(until(30))).contains("less than loop_wait");
-        assertThat(device.told).isEmpty();
+        assertThat(device.calls).isEmpty();
     }
 
     @Test
@@ -93,24 +93,26 @@ class LinuxWatchdogTest {
         device.roundedUpToSeconds = 60;
         LinuxWatchdog watchdog = watchdog(5);
         assertThat(watchdog.arm(until(30))).contains("cannot be set to 25 s");
-        assertThat(device.told).containsExactly("open", "timeout 25", "stop");
-        assertThat(watchdog.rung().state()).isEqualTo(State.UNAVAILABLE);
+        assertThat(device.calls).containsExactly("open", "timeout 25", "stop");
+        assertThat(watchdog.layer().state()).isEqualTo(LayerState.UNAVAILABLE);
         now = at(60);
-        assertThat(watchdog.rung().state()).as("it may be tried again").isEqualTo(State.READY);
+        assertThat(watchdog.layer().state())
+                .as("it may be tried again")
+                .isEqualTo(LayerState.READY);
     }
 
     @Test
     void aDeviceThatIsNotThereIsToldSinceWhen() {
         device.unusable = "/dev/watchdog does not exist";
         LinuxWatchdog watchdog = watchdog(5);
-        assertThat(watchdog.rung().missingSince()).isEqualTo(at(0));
+        assertThat(watchdog.layer().missingSince()).isEqualTo(at(0));
         now = at(3);
-        assertThat(watchdog.rung().missingSince()).isEqualTo(at(0));
-        assertThat(watchdog.rung().reason()).isEqualTo("/dev/watchdog does not exist");
+        assertThat(watchdog.layer().missingSince()).isEqualTo(at(0));
+        assertThat(watchdog.layer().reason()).isEqualTo("/dev/watchdog does not exist");
         device.unusable = null;
-        assertThat(watchdog.rung().state()).as("it has come").isEqualTo(State.READY);
+        assertThat(watchdog.layer().state()).as("it has come").isEqualTo(LayerState.READY);
         assertThat(watchdog.arm(until(33))).isNull();
-        assertThat(watchdog.rung().missingSince()).isNull();
+        assertThat(watchdog.layer().missingSince()).isNull();
     }
 
     @Test
@@ -119,8 +121,8 @@ class LinuxWatchdogTest {
         assertThat(watchdog.disarm()).isTrue();
         watchdog.arm(until(30));
         assertThat(watchdog.disarm()).isTrue();
-        assertThat(device.told).containsExactly("open", "timeout 25", "stop");
-        assertThat(watchdog.rung().state()).isEqualTo(State.READY);
+        assertThat(device.calls).containsExactly("open", "timeout 25", "stop");
+        assertThat(watchdog.layer().state()).isEqualTo(LayerState.READY);
     }
 
     @Test
@@ -130,7 +132,7 @@ class LinuxWatchdogTest {
         watchdog.arm(until(30));
         assertThat(watchdog.disarm()).isTrue();
         assertThat(watchdog.disarm()).isTrue();
-        assertThat(device.told).containsExactly("open", "timeout 25", "alive", "alive");
+        assertThat(device.calls).containsExactly("open", "timeout 25", "alive", "alive");
     }
 
     @Test
@@ -140,7 +142,7 @@ class LinuxWatchdogTest {
         watchdog.arm(until(30));
         assertThat(watchdog.disarm()).isTrue();
         assertThat(watchdog.disarm()).isTrue();
-        assertThat(device.told).containsExactly("open", "timeout 25", "stop", "alive", "alive");
+        assertThat(device.calls).containsExactly("open", "timeout 25", "stop", "alive", "alive");
         now = at(10);
         assertThat(watchdog.arm(until(40))).isNull();
     }

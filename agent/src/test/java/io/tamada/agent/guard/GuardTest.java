@@ -3,12 +3,12 @@ package io.tamada.agent.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import io.tamada.postgres.server.InstanceProcesses;
 import java.net.StandardProtocolFamily;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GuardTest {
 
     /// From an instant to the end of every process, on a machine that other tests keep busy.
-    private static final Duration STRUCK_WITHIN = Duration.ofMillis(500);
+    private static final Duration STRUCK_TIMEOUT = Duration.ofMillis(500);
 
     /// The bound that is documented for a machine that was paused.
     private static final Duration AFTER_THAW = Duration.ofMillis(100);
@@ -45,7 +45,7 @@ class GuardTest {
 
     private static void assertStruck(Monotonic instant, Monotonic ended) {
         assertThat(ended.isAtOrAfter(instant)).as("nothing ends before its time").isTrue();
-        assertThat(instant.until(ended)).isLessThan(STRUCK_WITHIN);
+        assertThat(instant.until(ended)).isLessThan(STRUCK_TIMEOUT);
     }
 
     @Test
@@ -56,7 +56,7 @@ class GuardTest {
             guarded.idleBackend();
             Monotonic quitBy = guarded.in(600);
             assertThat(agent.arm(quitBy, guarded.in(900))).isNull();
-            assertThat(agent.rung().state()).isEqualTo(FencingStatus.State.ARMED);
+            assertThat(agent.layer().state()).isEqualTo(FencingStatus.LayerState.ARMED);
             assertStruck(quitBy, guarded.awaitEnd());
         }
     }
@@ -119,7 +119,7 @@ class GuardTest {
             guarded.awaitEnd();
             guarded.node.await(p -> p.isDown());
             assertThat(guarded.node.run(new PostgresCommand.StartAsPrimary()))
-                    .isInstanceOf(Operation.Failed.class);
+                    .isInstanceOf(ServerTask.Failed.class);
             guarded.awaitEnd();
             assertThat(agent.disarm()).isNull();
             guarded.node.succeed(new PostgresCommand.StartAsPrimary());
@@ -133,9 +133,9 @@ class GuardTest {
             Monotonic killBy = guarded.in(300);
             agent.arm(guarded.in(200), killBy);
             assertThat(agent.disarm()).isNull();
-            guarded.awaitInstant(killBy.plus(STRUCK_WITHIN));
+            guarded.awaitInstant(killBy.plus(STRUCK_TIMEOUT));
             assertThat(guarded.node.query("SELECT 1")).isEqualTo("1");
-            assertThat(agent.rung().state()).isEqualTo(FencingStatus.State.READY);
+            assertThat(agent.layer().state()).isEqualTo(FencingStatus.LayerState.READY);
         }
     }
 
@@ -149,9 +149,9 @@ class GuardTest {
             first.close();
             Guard second = guarded.agent();
             assertThat(guarded.guardPid()).isEqualTo(pid);
-            assertThat(second.rung().state()).isEqualTo(FencingStatus.State.ARMED);
+            assertThat(second.layer().state()).isEqualTo(FencingStatus.LayerState.ARMED);
             assertThat(second.arm(guarded.in(60_000), guarded.in(60_000))).isNull();
-            guarded.awaitInstant(killBy.plus(STRUCK_WITHIN));
+            guarded.awaitInstant(killBy.plus(STRUCK_TIMEOUT));
             assertThat(guarded.node.query("SELECT 1")).isEqualTo("1");
         }
     }
@@ -161,7 +161,7 @@ class GuardTest {
         try (GuardedNode guarded = GuardedNode.primary(root)) {
             guarded.agent();
             long pid = guarded.guardPid();
-            Path program = GuardProgram.ofThisInstallation().file();
+            Path program = GuardBinary.ofThisInstallation().file();
             assertThat(program).isNotNull();
             Process another =
                     new ProcessBuilder(
@@ -183,9 +183,9 @@ class GuardTest {
             agent.arm(killBy, killBy);
             long pid = guarded.guardPid();
             GuardedNode.signal(pid, PosixKill.SIGKILL);
-            GuardedNode.await("the next guard", () -> agent.rung().repairs() == 1);
+            GuardedNode.await("the next guard", () -> agent.layer().repairs() == 1);
             GuardedNode.await(
-                    "its deadline", () -> agent.rung().state() == FencingStatus.State.ARMED);
+                    "its deadline", () -> agent.layer().state() == FencingStatus.LayerState.ARMED);
             assertThat(guarded.guardPid()).isNotEqualTo(pid);
             assertStruck(killBy, guarded.awaitEnd());
         }
@@ -201,7 +201,7 @@ class GuardTest {
             assertThat(agent.arm(guarded.in(60_000), guarded.in(60_000))).isNotNull();
             assertThat(asked.until(guarded.now())).isLessThan(Duration.ofSeconds(1));
             GuardedNode.await(
-                    "its deadline", () -> agent.rung().state() == FencingStatus.State.ARMED);
+                    "its deadline", () -> agent.layer().state() == FencingStatus.LayerState.ARMED);
             assertThat(guarded.guardPid()).isNotEqualTo(pid);
         }
     }
@@ -219,7 +219,7 @@ class GuardTest {
             GuardedNode.signal(pid, PosixKill.SIGSTOP);
             List<Long> server = guarded.processes();
             server.forEach(each -> GuardedNode.signal(each, PosixKill.SIGSTOP));
-            guarded.awaitInstant(killBy.plus(STRUCK_WITHIN));
+            guarded.awaitInstant(killBy.plus(STRUCK_TIMEOUT));
             assertThat(guarded.processes()).isNotEmpty();
             server.forEach(each -> GuardedNode.signal(each, PosixKill.SIGCONT));
             Monotonic thawed = guarded.now();
@@ -244,7 +244,7 @@ class GuardTest {
             agent.arm(killBy, killBy);
             assertStruck(killBy, guarded.awaitEnd());
             assertThat(server).hasSizeGreaterThan(80);
-            GuardedNode.await("the count", () -> agent.rung().kills() == server.size());
+            GuardedNode.await("the count", () -> agent.layer().kills() == server.size());
         }
     }
 
@@ -273,7 +273,7 @@ class GuardTest {
     void aPathThatIsLongerThanAnAddressServesToo() throws Exception {
         Path deep = root.resolve("x".repeat(100)).resolve("y".repeat(60));
         Files.createDirectories(deep, onlyOurs());
-        GuardedNode guarded = new GuardedNode(new TestNode(deep, "node-a"));
+        GuardedNode guarded = new GuardedNode(new TestInstance(deep, "node-a"));
         try (guarded) {
             Guard agent = guarded.agent();
             assertThat(agent.arm(guarded.in(60_000), guarded.in(60_000))).isNull();
@@ -283,7 +283,7 @@ class GuardTest {
 
     @Test
     void aGuardOfAnotherVersionIsSentAwayOnceOursHasTheDeadline() throws Exception {
-        try (GuardedNode guarded = new GuardedNode(new TestNode(root, "node-a"));
+        try (GuardedNode guarded = new GuardedNode(new TestInstance(root, "node-a"));
                 ServerSocketChannel stranger =
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             Files.createDirectories(guarded.place(), onlyOurs());
@@ -308,7 +308,7 @@ class GuardTest {
 
     @Test
     void aGuardWithoutDeadlineAndAgentGoesByItself() throws Exception {
-        try (GuardedNode guarded = new GuardedNode(new TestNode(root, "node-a"))) {
+        try (GuardedNode guarded = new GuardedNode(new TestInstance(root, "node-a"))) {
             Guard agent = guarded.agent();
             long pid = guarded.guardPid();
             agent.close();
@@ -350,11 +350,11 @@ class GuardTest {
         InstanceProcesses processes = new InstanceProcesses(data);
         try (Guard agent =
                 new Guard(
-                        GuardProgram.ofThisInstallation(),
+                        GuardBinary.ofThisInstallation(),
                         root.resolve("guard"),
                         processes::directory,
                         processes::whyUnseen,
-                        FencingStatus.Mode.REQUIRED,
+                        FencingStatus.FencingMode.REQUIRED,
                         new io.tamada.platform.os.PosixClock(),
                         _ -> {})) {
             Files.createDirectory(
@@ -363,15 +363,15 @@ class GuardTest {
                             PosixFilePermissions.fromString("rwx------")));
             agent.start();
             GuardedNode.await(
-                    "a guard", () -> agent.rung().state() != FencingStatus.State.UNAVAILABLE);
+                    "a guard", () -> agent.layer().state() != FencingStatus.LayerState.UNAVAILABLE);
             processes.postmaster(server.pid());
             assertThat(processes.find()).isEmpty();
-            assertThat(new FencingStatus(agent.rung(), FencingStatus.Rung.OFF).whyMayNotLead())
+            assertThat(new FencingStatus(agent.layer(), FencingStatus.Layer.OFF).whyMayNotLead())
                     .contains("guard is required", "file capabilities");
             Monotonic late = new Monotonic(Long.MAX_VALUE / 2);
             assertThat(agent.arm(late, late)).contains("file capabilities");
             processes.postmaster(0);
-            assertThat(agent.rung().state()).isEqualTo(FencingStatus.State.ARMED);
+            assertThat(agent.layer().state()).isEqualTo(FencingStatus.LayerState.ARMED);
             assertThat(agent.disarm()).isNull();
         } finally {
             server.destroyForcibly().waitFor();
@@ -386,37 +386,37 @@ class GuardTest {
             Instant before = Instant.now();
             agent.arm(guarded.in(100), guarded.in(200));
             guarded.awaitEnd();
-            GuardedNode.await("the first word", () -> !guarded.strikes.isEmpty());
-            assertThat(guarded.strikes.getFirst())
+            GuardedNode.await("the first word", () -> !guarded.fencings.isEmpty());
+            assertThat(guarded.fencings.getFirst())
                     .isBetween(before.plusMillis(150), before.plusMillis(1_200));
             agent.close();
 
             Guard next = guarded.agent();
-            GuardedNode.await("the second word", () -> guarded.strikes.size() == 2);
+            GuardedNode.await("the second word", () -> guarded.fencings.size() == 2);
             assertThat(next.disarm()).isNull();
             guarded.node.await(p -> p.isDown());
             guarded.node.succeed(new PostgresCommand.StartAsPrimary());
             next.arm(guarded.in(0), guarded.in(0));
             next.disarm();
-            GuardedNode.await("the third word", () -> guarded.strikes.size() == 3);
+            GuardedNode.await("the third word", () -> guarded.fencings.size() == 3);
         }
     }
 
     @Test
     void anInstallationWithoutTheProgramSaysSoAtOnce() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a");
+        try (TestInstance node = new TestInstance(root, "node-a");
                 Guard agent =
                         new Guard(
-                                new GuardProgram(null),
+                                new GuardBinary(null),
                                 node.settings.stateDirectory().resolve("guard"),
                                 () -> node.control.processes().directory(),
                                 () -> node.control.processes().whyUnseen(),
-                                FencingStatus.Mode.REQUIRED,
+                                FencingStatus.FencingMode.REQUIRED,
                                 new io.tamada.platform.os.PosixClock(),
                                 _ -> {})) {
             agent.start();
             assertThat(agent.arm(new Monotonic(0), new Monotonic(0))).contains("no program");
-            assertThat(new FencingStatus(agent.rung(), FencingStatus.Rung.OFF).whyMayNotLead())
+            assertThat(new FencingStatus(agent.layer(), FencingStatus.Layer.OFF).whyMayNotLead())
                     .contains("guard is required", "no program");
         }
     }

@@ -6,7 +6,7 @@ import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixClock;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.server.InstanceProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,21 +25,21 @@ import java.util.function.BooleanSupplier;
 /// A primary with the real guard beside it. Commands go to the node, deadlines to the guard.
 final class GuardedNode implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    final TestNode node;
+    final TestInstance node;
     private final PosixClock clock = new PosixClock();
-    final List<Instant> strikes = new CopyOnWriteArrayList<>();
+    final List<Instant> fencings = new CopyOnWriteArrayList<>();
     private final List<Guard> guards = new ArrayList<>();
     private final List<Connection> sessions = new ArrayList<>();
 
     /// Not started yet.
-    GuardedNode(TestNode node) {
+    GuardedNode(TestInstance node) {
         this.node = node;
     }
 
     static GuardedNode primary(Path root) throws Exception {
-        GuardedNode guarded = new GuardedNode(new TestNode(root, "node-a"));
+        GuardedNode guarded = new GuardedNode(new TestInstance(root, "node-a"));
         guarded.node.bootstrap();
         return guarded;
     }
@@ -48,16 +48,16 @@ final class GuardedNode implements AutoCloseable {
     Guard agent() throws InterruptedException {
         Guard guard =
                 new Guard(
-                        GuardProgram.ofThisInstallation(),
+                        GuardBinary.ofThisInstallation(),
                         place(),
                         () -> node.control.processes().directory(),
                         () -> node.control.processes().whyUnseen(),
-                        FencingStatus.Mode.AUTOMATIC,
+                        FencingStatus.FencingMode.AUTOMATIC,
                         clock,
-                        strike -> strikes.add(strike.at()));
+                        fencing -> fencings.add(fencing.at()));
         guards.add(guard);
         guard.start();
-        await("a guard", () -> guard.rung().state() != FencingStatus.State.UNAVAILABLE);
+        await("a guard", () -> guard.layer().state() != FencingStatus.LayerState.UNAVAILABLE);
         return guard;
     }
 
@@ -138,7 +138,7 @@ final class GuardedNode implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - end).as("still waiting for " + what).isNegative();
             if (Thread.interrupted()) {
@@ -149,7 +149,7 @@ final class GuardedNode implements AutoCloseable {
     }
 
     static void signal(long pid, int signal) {
-        assertThat(PosixKill.signal(pid, signal)).isEqualTo(PosixKill.Sent.DELIVERED);
+        assertThat(PosixKill.signal(pid, signal)).isEqualTo(PosixKill.SignalResult.DELIVERED);
     }
 
     @Override
@@ -160,7 +160,7 @@ final class GuardedNode implements AutoCloseable {
         guards.forEach(Guard::close);
         Guard.retireAll(place());
         for (long pid : processes()) {
-            PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+            PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
         }
         node.close();
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class InitTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /// Below /tmp itself: JUnit's directories are closed to other users.
     private Path place = Path.of("");
@@ -57,7 +57,7 @@ class InitTest {
     }
 
     private void start(String agent) throws IOException {
-        Path program = GuardProgram.ofThisInstallation().file();
+        Path program = GuardBinary.ofThisInstallation().file();
         assumeTrue(program != null, "the C programs are built by Maven");
         List<String> command = new ArrayList<>();
         command.add(Objects.requireNonNull(program).resolveSibling("tamada-init").toString());
@@ -73,7 +73,7 @@ class InitTest {
     }
 
     private int exitCode() throws InterruptedException {
-        assertThat(init().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(init().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return init().exitValue();
     }
 
@@ -88,7 +88,7 @@ class InitTest {
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(end);
             Thread.sleep(10);

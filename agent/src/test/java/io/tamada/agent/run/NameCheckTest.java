@@ -9,7 +9,7 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NameCheckTest {
 
-    private static ReadOutcome with(String... members) {
+    private static ReadResult with(String... members) {
         List<Member> all = List.of(members).stream().map(NameCheckTest::member).toList();
-        return new ReadOutcome.View(ClusterView.EMPTY.withMembers(all), false, false);
+        return new ReadResult.View(ClusterView.EMPTY.withMembers(all), false, false);
     }
 
     private static Member member(String name) {
@@ -42,7 +42,7 @@ class NameCheckTest {
                         "4.1.0",
                         MemberTags.NONE);
         NameCheck name = new NameCheck(profile, (_, _) -> List.of(), () -> hasData);
-        ReadOutcome _ = name.checked(with(members));
+        ReadResult _ = name.checked(with(members));
         return name;
     }
 
@@ -51,7 +51,7 @@ class NameCheckTest {
     void aNewMemberWhoseSlotIsAnothersIsToldOfBothNames(String self, String other) {
         NameCheck name = guarded(self, false, "db-1", other);
         assertThat(name.taken()).contains("'" + self + "'", "'" + other + "'", "'db_2'");
-        assertThat(name.checked(with())).isInstanceOf(ReadOutcome.Unreachable.class);
+        assertThat(name.checked(with())).isInstanceOf(ReadResult.Unreachable.class);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,19 +43,19 @@ class ServerConfigCheckTest {
                 ((SettingsResult.Loaded) SettingsReader.read(file, Map.of())).settings();
         return new ServerConfigCheck(
                 () -> settings,
-                new ServerConfigCheck.Server() {
+                new ServerConfigCheck.CheckedServer() {
                     @Override
-                    public SortedMap<String, String> refused(PostgresPart wanted) {
+                    public SortedMap<String, String> refused(PostgresSection wanted) {
                         return new TreeMap<>(refused);
                     }
 
                     @Override
-                    public List<String> tooLittle(PostgresPart wanted) {
+                    public List<String> tooLittle(PostgresSection wanted) {
                         return List.of();
                     }
 
                     @Override
-                    public List<String> whyNoStart(PostgresPart wanted) {
+                    public List<String> whyNoStart(PostgresSection wanted) {
                         List<String> reasons = new ArrayList<>(List.of("of this member's file"));
                         if (wanted.parameters().containsKey("ssl")) {
                             reasons.add("no certificate");
@@ -67,7 +67,7 @@ class ServerConfigCheckTest {
 
     @Test
     void aValueThatTheServerRefusesIsAMistakeWithItsReason() throws Exception {
-        assertThat(check(Map.of("work_mem", "invalid value")).mistakes(WORK_MEM))
+        assertThat(check(Map.of("work_mem", "invalid value")).errors(WORK_MEM))
                 .containsExactly(
                         "postgresql.parameters.work_mem: PostgreSQL would not start with it:"
                                 + " invalid value");
@@ -77,18 +77,18 @@ class ServerConfigCheckTest {
     void aNameThatThisServerDoesNotKnowIsNoMistake() throws Exception {
         assertThat(
                         check(Map.of("work_mem", "unrecognized configuration parameter"))
-                                .mistakes(WORK_MEM))
+                                .errors(WORK_MEM))
                 .isEmpty();
     }
 
     @Test
     void whatOnlyThisMembersFileSaysIsNotHeldAgainstTheCluster() throws Exception {
-        assertThat(check(Map.of("work_mem", "invalid value")).mistakes("{\"ttl\":30}")).isEmpty();
+        assertThat(check(Map.of("work_mem", "invalid value")).errors("{\"ttl\":30}")).isEmpty();
     }
 
     @Test
     void whatAStartWouldFailOnIsAMistakeUnlessItIsThisMembersAlone() throws Exception {
-        assertThat(check(Map.of()).mistakes("{\"postgresql\":{\"parameters\":{\"ssl\":true}}}"))
+        assertThat(check(Map.of()).errors("{\"postgresql\":{\"parameters\":{\"ssl\":true}}}"))
                 .containsExactly("no certificate");
     }
 
@@ -107,7 +107,7 @@ class ServerConfigCheckTest {
             throws Exception {
         assertThat(
                         check(Map.of())
-                                .mistakes(
+                                .errors(
                                         "{\"postgresql\":{\"parameters\":{\"%s\":\"%s\"}}}"
                                                 .formatted(name, value)))
                 .containsExactly(
@@ -122,7 +122,7 @@ class ServerConfigCheckTest {
                 "{\"standby_cluster\":{\"host\":\"a\",\"recovery_min_apply_delay\":\"soon\"}}";
         assertThat(
                         check(Map.of("recovery_min_apply_delay", "invalid value"))
-                                .newMistakes(before, after))
+                                .newErrors(before, after))
                 .containsExactly(
                         "standby_cluster.recovery_min_apply_delay: PostgreSQL would not start with"
                                 + " it: invalid value");
@@ -141,12 +141,12 @@ class ServerConfigCheckTest {
 
     @Test
     void aKeyThatNobodyKnowsIsNotRefused() throws Exception {
-        assertThat(check(Map.of()).mistakes("{\"synchronus_mode\":true}")).isEmpty();
+        assertThat(check(Map.of()).errors("{\"synchronus_mode\":true}")).isEmpty();
     }
 
     @Test
     void timesThatDoNotFitAreNotRefused() throws Exception {
-        assertThat(check(Map.of()).mistakes("{\"ttl\":20,\"loop_wait\":10,\"retry_timeout\":10}"))
+        assertThat(check(Map.of()).errors("{\"ttl\":20,\"loop_wait\":10,\"retry_timeout\":10}"))
                 .isEmpty();
     }
 
@@ -174,16 +174,16 @@ class ServerConfigCheckTest {
                         + "|slots.a b is {\"type\":\"physical\"}, expected a name of up to 63 lower"
                         + " case letters, digits and underscores",
             })
-    void aSettingThatWouldNotBeUsedAsItIsWrittenIsAMistake(String json, String mistake)
+    void aSettingThatWouldNotBeUsedAsItIsWrittenIsAMistake(String json, String error)
             throws Exception {
-        assertThat(check(Map.of()).mistakes(json)).containsExactly(mistake);
+        assertThat(check(Map.of()).errors(json)).containsExactly(error);
     }
 
     @Test
     void whatWasWrongBeforeStandsInNobodysWay() throws Exception {
         assertThat(
                         check(Map.of("work_mem", "invalid value"))
-                                .newMistakes(
+                                .newErrors(
                                         "{\"ttl\":\"abc\","
                                                 + "\"postgresql\":{\"parameters\":{\"work_mem\":1}}}",
                                         "{\"ttl\":\"abc\",\"pause\":\"x\","

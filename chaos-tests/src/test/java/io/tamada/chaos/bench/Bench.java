@@ -123,7 +123,7 @@ public final class Bench {
         System.out.println("|---|" + "--:|".repeat(programs.size() + 1) + "---|");
         for (Metric metric : Metric.values()) {
             StringBuilder line =
-                    new StringBuilder("| " + metric.sentence() + ", " + metric.unit() + " |");
+                    new StringBuilder("| " + metric.message() + ", " + metric.unit() + " |");
             List<@Nullable Double> medians = new ArrayList<>();
             for (Map<Metric, List<Double>> each : found) {
                 List<Double> values = each.get(metric);

@@ -23,20 +23,20 @@ enum Metric {
         MORE
     }
 
-    private final String sentence;
+    private final String message;
     private final String unit;
     private final Better better;
     private final String target;
 
-    Metric(String sentence, String unit, Better better, String target) {
-        this.sentence = sentence;
+    Metric(String message, String unit, Better better, String target) {
+        this.message = message;
         this.unit = unit;
         this.better = better;
         this.target = target;
     }
 
-    String sentence() {
-        return sentence;
+    String message() {
+        return message;
     }
 
     String unit() {

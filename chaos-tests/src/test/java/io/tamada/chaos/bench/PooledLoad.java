@@ -4,14 +4,14 @@ import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Ledger;
 import io.tamada.chaos.cluster.PooledClients;
 import io.tamada.chaos.cluster.Ports;
-import io.tamada.chaos.cluster.Programs;
 import io.tamada.chaos.cluster.Rest;
 import io.tamada.chaos.cluster.Sql;
+import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.WriteLedger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class PooledLoad {
         System.out.println(
                 "bytes that the standbys are behind: "
                         + Sql.peek(
-                                whole().postgresPort(),
+                                healthy().postgresPort(),
                                 "SELECT max(pg_current_wal_lsn() - replay_lsn) FROM pg_stat_replication"));
         repeat("switchovers", switchovers, leader -> require(cluster.switchOver(leader)));
         repeat(
@@ -100,10 +100,10 @@ final class PooledLoad {
         List<Long> failed = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         while (delays.size() < times) {
-            TestNode leader = whole();
+            TestNode leader = healthy();
             int port = isTamada() ? cluster.others(leader).getFirst().poolerPort() : chainPort;
             try (PooledClients all = new PooledClients().writing(port, 2 * QUARTER, BETWEEN);
-                    Ledger direct = Ledger.begin(cluster, leader)) {
+                    WriteLedger direct = WriteLedger.begin(cluster, leader)) {
                 all.awaitAll(BOUND);
                 all.takeFailures();
                 Await.pause(Duration.ofSeconds(1));
@@ -123,13 +123,13 @@ final class PooledLoad {
         }
         System.out.printf("| %d deaths of the leader's node | %d | | | |%n", times, failed.size());
         System.out.println("they began so many ms after the last SIGKILL: " + failed);
-        tell(failures);
+        print(failures);
         System.out.printf(
                 "first pooled write after the first direct one: median %.0f ms, worst %.0f ms%n",
                 Bench.median(delays), Collections.max(delays));
     }
 
-    private static void require(Rest.Answer answer) {
+    private static void require(Rest.RestResponse answer) {
         if (answer.status() != 200) {
             throw new AssertionError(answer.body());
         }
@@ -139,7 +139,7 @@ final class PooledLoad {
         return cluster.plan().program().name().equals("tamada");
     }
 
-    private TestNode whole() {
+    private TestNode healthy() {
         return cluster.awaitOnePrimaryAndStreaming(3, BOUND);
     }
 
@@ -149,8 +149,8 @@ final class PooledLoad {
         List<Double> longest = new ArrayList<>();
         while (longest.size() < times) {
             long before = System.nanoTime();
-            deed.accept(whole());
-            whole();
+            deed.accept(healthy());
+            healthy();
             clients.awaitAll(BOUND);
             Await.pause(Duration.ofSeconds(1));
             longest.add(millisSince(before).getLast());
@@ -167,10 +167,10 @@ final class PooledLoad {
                 failures.size() - failed,
                 all.get(all.size() * 99 / 100),
                 Bench.median(longest));
-        tell(failures);
+        print(failures);
     }
 
-    private static void tell(List<String> failures) {
+    private static void print(List<String> failures) {
         failures.stream()
                 .collect(
                         Collectors.groupingBy(
@@ -191,14 +191,14 @@ final class PooledLoad {
 
     private List<Integer> ownPoolers() throws SQLException {
         cluster.withPoolers().start().proxy();
-        PooledClients.createApplication(whole());
+        PooledClients.createApplication(healthy());
         System.out.print(cluster.tamada("pooling", "on"));
-        return List.of(whole().poolerPort(), cluster.proxy().pooledPort());
+        return List.of(healthy().poolerPort(), cluster.proxy().pooledPort());
     }
 
     private List<Integer> usualChain() throws IOException, SQLException {
         cluster.start();
-        PooledClients.createApplication(whole());
+        PooledClients.createApplication(healthy());
         int port = Ports.free();
         Files.writeString(
                 cluster.directory().resolve("users.txt"),
@@ -228,7 +228,7 @@ final class PooledLoad {
                 "pgbench" + System.nanoTime(),
                 "%s/pgbench -n -f order.sql -M %s -c %d -R %d -T 3600 postgresql://app:%s@127.0.0.1:%d/app"
                         .formatted(
-                                Programs.POSTGRES,
+                                TestBinaries.POSTGRES,
                                 PooledClients.PREPARES ? "prepared" : "extended",
                                 QUARTER,
                                 4 * QUARTER,

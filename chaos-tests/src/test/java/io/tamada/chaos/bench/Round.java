@@ -2,13 +2,13 @@ package io.tamada.chaos.bench;
 
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
-import io.tamada.chaos.cluster.Ledger;
 import io.tamada.chaos.cluster.LedgerReport;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.Rest;
-import io.tamada.chaos.cluster.Signals;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
+import io.tamada.chaos.cluster.WriteLedger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -62,15 +62,15 @@ final class Round {
         Await.pause(UNTIL_IDLE);
         note(Metric.MEMORY, pssMib(primary.agent().pid()));
         idle();
-        note(Metric.PRIMARY_REQUESTS, Requests.aSecond(primary.restPort(), "/primary"));
+        note(Metric.PRIMARY_REQUESTS, RequestLoad.aSecond(primary.restPort(), "/primary"));
         note(Metric.FIRST_ANSWER, firstAnswer(cluster.others(primary).getFirst()));
         primary = killPostmaster(cluster.awaitOnePrimaryAndStreaming(3, BOUND));
         primary = lose(primary, Metric.HANDOVER);
         lose(primary, Metric.FAILOVER);
         note(Metric.SWITCHOVER, medianGap(cluster::switchOver, false));
-        double alone = commitMillis(whole(false));
-        Rest.command(whole(false).restPort(), "PATCH", "/config", "{\"synchronous_mode\": true}");
-        note(Metric.SYNCHRONOUS_COST, commitMillis(whole(true)) - alone);
+        double alone = commitMillis(healthy(false));
+        Rest.command(healthy(false).restPort(), "PATCH", "/config", "{\"synchronous_mode\": true}");
+        note(Metric.SYNCHRONOUS_COST, commitMillis(healthy(true)) - alone);
         note(Metric.SYNCHRONOUS_DEATH, medianGap(TestNode::killPostmaster, true));
     }
 
@@ -106,7 +106,7 @@ final class Round {
 
     private double etcdCalls() {
         int port = Integer.parseInt(cluster.etcd().hosts().getFirst().replaceFirst(".*:", ""));
-        return Rest.ask(port, "/metrics")
+        return Rest.query(port, "/metrics")
                 .body()
                 .lines()
                 .filter(line -> line.startsWith("grpc_server_started_total"))
@@ -114,7 +114,7 @@ final class Round {
                 .sum();
     }
 
-    private TestNode whole(boolean synchronous) {
+    private TestNode healthy(boolean synchronous) {
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BOUND);
         if (synchronous) {
             cluster.awaitSynchronousStandbys("sync", 1, BOUND);
@@ -126,8 +126,8 @@ final class Round {
     private double medianGap(Consumer<TestNode> deed, boolean synchronous) {
         List<Double> gaps = new ArrayList<>();
         while (gaps.size() < REPEATS) {
-            TestNode primary = whole(synchronous);
-            try (Ledger ledger = Ledger.begin(cluster, primary)) {
+            TestNode primary = healthy(synchronous);
+            try (WriteLedger ledger = WriteLedger.begin(cluster, primary)) {
                 ledger.awaitAnyWriteAfter(System.nanoTime() + WRITING.toNanos(), BOUND);
                 long postmaster = Processes.postmaster(primary.dataDirectory());
                 deed.accept(primary);
@@ -141,7 +141,7 @@ final class Round {
     }
 
     private double commitMillis(TestNode primary) {
-        try (Ledger ledger = Ledger.begin(cluster, primary)) {
+        try (WriteLedger ledger = WriteLedger.begin(cluster, primary)) {
             ledger.awaitAnyWriteAfter(System.nanoTime() + WRITING.toNanos(), BOUND);
             return Bench.median(
                     ledger.end().acknowledged().stream()
@@ -163,7 +163,7 @@ final class Round {
     }
 
     private TestNode killPostmaster(TestNode primary) {
-        Ledger ledger = Ledger.begin(cluster, primary);
+        WriteLedger ledger = WriteLedger.begin(cluster, primary);
         ledger.awaitAnyWriteAfter(System.nanoTime(), BOUND);
         long postmaster = Processes.postmaster(primary.dataDirectory());
         long killed = System.nanoTime();
@@ -181,7 +181,7 @@ final class Round {
     }
 
     private TestNode lose(TestNode old, Metric metric) {
-        Ledger ledger = Ledger.begin(cluster, old);
+        WriteLedger ledger = WriteLedger.begin(cluster, old);
         ledger.awaitAnyWriteAfter(System.nanoTime(), BOUND);
         if (metric == Metric.FAILOVER) {
             writeAlone(old, ledger);
@@ -206,16 +206,16 @@ final class Round {
     }
 
     /// A row that no standby gets makes sure that there is something to rewind.
-    private static void writeAlone(TestNode primary, Ledger ledger) {
+    private static void writeAlone(TestNode primary, WriteLedger ledger) {
         Processes.ofInstance(primary.dataDirectory()).stream()
                 .filter(pid -> Processes.title(pid).contains("walsender"))
-                .forEach(Signals.STOP::to);
+                .forEach(TestSignal.STOP::to);
         ledger.awaitAnyWriteAfter(System.nanoTime(), BOUND);
     }
 
     private void note(Metric metric, double value) {
         found.put(metric, value);
-        System.out.printf("  %s: %s %s%n", metric.sentence(), metric.format(value), metric.unit());
+        System.out.printf("  %s: %s %s%n", metric.message(), metric.format(value), metric.unit());
     }
 
     private static double pssMib(long pid) {

@@ -2,7 +2,7 @@ package io.tamada.chaos.bench;
 
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.LoopbackNodes;
-import io.tamada.chaos.cluster.Signals;
+import io.tamada.chaos.cluster.TestSignal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
@@ -17,7 +17,7 @@ import java.util.Map;
 final class ShortTimes {
 
     private static final List<Integer> ALL = List.of(1, 2, 3);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(20);
 
     /// Nodes move etcd's leader away from a new primary within this time.
@@ -37,30 +37,30 @@ final class ShortTimes {
             ALL.forEach(nodes::start);
             ShortTimes bench = new ShortTimes(nodes, ttl);
             bench.settle();
-            bench.silentStandbys(rounds);
+            bench.unreachableStandbys(rounds);
             bench.underLoad(loaded);
-            bench.deadLeaders(Signals.KILL, rounds);
-            bench.deadLeaders(Signals.STOP, rounds);
+            bench.deadLeaders(TestSignal.KILL, rounds);
+            bench.deadLeaders(TestSignal.STOP, rounds);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private void settle() {
-        nodes.awaitWhole(ALL.size(), PATIENCE);
-        Await.until("three votes", PATIENCE, () -> nodes.voters() == ALL.size(), nodes::tails);
+        nodes.awaitHealthy(ALL.size(), TIMEOUT);
+        Await.until("three votes", TIMEOUT, () -> nodes.voters() == ALL.size(), nodes::tails);
         Await.pause(SETTLED);
     }
 
     /// The standbys take turns, and one of them leads etcd.
-    private void silentStandbys(int rounds) {
+    private void unreachableStandbys(int rounds) {
         int interruptions = 0;
         for (int round = 0; round < rounds; round++) {
             int standby = without(primaryOf(ALL)).get(round % 2);
-            nodes.signal(standby, Signals.STOP);
+            nodes.signal(standby, TestSignal.STOP);
             interruptions += interruptions(without(standby), Duration.ofSeconds(2L * ttl));
-            nodes.signal(standby, Signals.CONT);
-            nodes.awaitWhole(ALL.size(), PATIENCE);
+            nodes.signal(standby, TestSignal.CONT);
+            nodes.awaitHealthy(ALL.size(), TIMEOUT);
             interruptions += interruptions(ALL, Duration.ofSeconds(ttl));
         }
         System.out.printf(
@@ -77,7 +77,7 @@ final class ShortTimes {
     }
 
     /// A killed node refuses connections. A stopped one is silent, as a machine without power is.
-    private void deadLeaders(Signals signal, int rounds) {
+    private void deadLeaders(TestSignal signal, int rounds) {
         List<Double> seconds = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             settle();
@@ -86,7 +86,7 @@ final class ShortTimes {
             nodes.signal(leader, signal);
             Await.until(
                     "a write",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> interruptions(without(leader), Duration.ZERO) == 0,
                     nodes::tails);
             seconds.add(Math.round((System.nanoTime() - died) / 1e7) / 100.0);
@@ -122,7 +122,7 @@ final class ShortTimes {
     private int primaryOf(List<Integer> alive) {
         return Await.value(
                 "a primary",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         alive.stream()
                                 .filter(nodes::isPrimary)

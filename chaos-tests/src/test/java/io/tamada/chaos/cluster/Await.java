@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /// Waiting for what no event tells: looks again and again until a deadline.
 public final class Await {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private Await() {}
 
@@ -20,31 +20,31 @@ public final class Await {
 
     /// @param what reads after "waited for".
     /// @throws AssertionError at the deadline, with what the last look has found.
-    public static <T> T value(String what, Duration within, Supplier<Seen<T>> look) {
+    public static <T> T value(String what, Duration timeout, Supplier<Seen<T>> look) {
         long started = System.nanoTime();
         while (true) {
             Seen<T> seen = look.get();
             if (seen instanceof Seen.Yes<T>(T value)) {
                 return value;
             }
-            if (System.nanoTime() - started > within.toNanos()) {
+            if (System.nanoTime() - started > timeout.toNanos()) {
                 String because = seen instanceof Seen.NotYet<T>(String text) ? text : "";
                 throw new AssertionError(
                         "waited %.1f s for %s; the last look found: %s"
-                                .formatted(within.toMillis() / 1000.0, what, because));
+                                .formatted(timeout.toMillis() / 1000.0, what, because));
             }
-            pause(LOOK_EVERY);
+            pause(POLL_INTERVAL);
         }
     }
 
     /// @return how long it took.
     public static Duration until(
-            String what, Duration within, BooleanSupplier holds, Supplier<String> found) {
+            String what, Duration timeout, BooleanSupplier holds, Supplier<String> found) {
         long started = System.nanoTime();
         var _ =
                 value(
                         what,
-                        within,
+                        timeout,
                         () ->
                                 holds.getAsBoolean()
                                         ? new Seen.Yes<>(true)

@@ -69,7 +69,7 @@ class BadInputTest {
     void missingServerProgramsAreNamed() {
         TestNode node = CLUSTERS.planned(ONE_NODE).node("node1");
         node.editConfig(
-                text -> text.replace(Programs.POSTGRES.toString(), "/usr/lib/postgresql/none"));
+                text -> text.replace(TestBinaries.POSTGRES.toString(), "/usr/lib/postgresql/none"));
 
         assertRefused(
                 node.start(), BAD_CONFIGURATION, "postgresql.bin_dir", "/usr/lib/postgresql/none");
@@ -182,8 +182,8 @@ class BadInputTest {
         assertThat(agent.isAlive()).isTrue();
         assertThat(node.rest("/liveness").status()).isNotZero();
         // The wait for the store, and the watch that could not be set up.
-        long said = agent.output().lines().filter(line -> line.contains(etcdHost)).count();
-        assertThat(said).as(agent.output()).isLessThanOrEqualTo(2);
+        long reported = agent.output().lines().filter(line -> line.contains(etcdHost)).count();
+        assertThat(reported).as(agent.output()).isLessThanOrEqualTo(2);
         cluster.startEtcd();
 
         cluster.awaitOnePrimaryAndStreaming(1, SOON);

@@ -16,7 +16,7 @@ class BootstrapTest {
 
     @Test
     void threeNodesFormOneCluster() throws Exception {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
 
         Sql.execute(primary.postgresPort(), "CREATE TABLE IF NOT EXISTS first (a int)");
@@ -54,7 +54,7 @@ class BootstrapTest {
 
     @Test
     void patronictlListsMembersRolesStatesTimelinesAndLag() throws Exception {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
         TestNode behind = cluster.others(primary).getFirst();
 
@@ -71,7 +71,7 @@ class BootstrapTest {
         }
 
         long receiver = Processes.withTitle(behind.dataDirectory(), "walreceiver");
-        Signals.STOP.to(receiver);
+        TestSignal.STOP.to(receiver);
         try {
             Sql.execute(
                     primary.postgresPort(),
@@ -82,7 +82,7 @@ class BootstrapTest {
                     () -> lag(list(cluster), behind) >= 20,
                     () -> list(cluster).toString());
         } finally {
-            Signals.CONT.to(receiver);
+            TestSignal.CONT.to(receiver);
         }
         Await.until(
                 "patronictl to show no lag",
@@ -93,7 +93,7 @@ class BootstrapTest {
 
     @Test
     void patronictlDrawsTheTopology() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
 
         String drawn = cluster.patronictl("topology");

@@ -24,7 +24,7 @@ class CliTest {
 
     @Test
     void whatPatronictlShowsIsShownInTheSameWords() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
 
         String list = cluster.tamada("list", "-f", "json");
@@ -41,7 +41,7 @@ class CliTest {
 
     @Test
     void aClusterIsPausedSwitchedRestartedReloadedAndCopiedAnew() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode first = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode second = cluster.others(first).getFirst();
         String scope = cluster.scope();
@@ -83,7 +83,7 @@ class CliTest {
 
     @Test
     void aHealthyLeaderIsNotFailedOverWithoutForceAndADeadOneIs() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
         assertThatThrownBy(() -> cluster.tamada("failover", "--candidate", standby.name()))
@@ -99,7 +99,7 @@ class CliTest {
     @Test
     @Thorough
     void theConfigurationIsEditedShownAndChecked() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         cluster.awaitOnePrimaryAndStreaming(3, BACK);
 
         assertThat(cluster.tamada("edit-config", "-s", "maximum_lag_on_failover=7", "--force"))
@@ -146,7 +146,7 @@ class CliTest {
     @Test
     @Thorough
     void aServerIsAskedAndItsAddressAndVersionAreShown() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
 
@@ -157,10 +157,10 @@ class CliTest {
         String[] question = {
             "--password", "-U", "postgres", "-c", "SELECT 1 AS a, NULL AS b, pg_is_in_recovery()"
         };
-        assertThat(cluster.tamadaTold(password, NO_VARIABLE, "query", question))
+        assertThat(cluster.tamadaWithInput(password, NO_VARIABLE, "query", question))
                 .contains("a\tb\tpg_is_in_recovery\n1\tNone\tFalse\n");
         assertThat(
-                        cluster.tamadaTold(
+                        cluster.tamadaWithInput(
                                 password,
                                 NO_VARIABLE,
                                 "query",
@@ -175,7 +175,7 @@ class CliTest {
                                 "json"))
                 .contains("[{\"pg_is_in_recovery\": true}]");
         assertThat(
-                        cluster.tamadaTold(
+                        cluster.tamadaWithInput(
                                 password,
                                 NO_VARIABLE,
                                 "query",
@@ -193,7 +193,7 @@ class CliTest {
     @Test
     @Thorough
     void plansAreTakenBack() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
         String scope = cluster.scope();
@@ -240,12 +240,14 @@ class CliTest {
         String scope = cluster.scope();
 
         assertThatThrownBy(
-                        () -> cluster.tamadaTold(scope + "\\nYes\\n", NO_VARIABLE, "remove", scope))
+                        () ->
+                                cluster.tamadaWithInput(
+                                        scope + "\\nYes\\n", NO_VARIABLE, "remove", scope))
                 .hasMessageContaining("ended with 1")
                 .hasMessageContaining("You did not exactly type \"Yes I am aware\"");
         assertThatThrownBy(
                         () ->
-                                cluster.tamadaTold(
+                                cluster.tamadaWithInput(
                                         scope + "\\nYes I am aware\\nnobody\\n",
                                         NO_VARIABLE,
                                         "remove",
@@ -254,7 +256,7 @@ class CliTest {
         assertThat(cluster.tamada("show-config")).contains("ttl");
 
         primary.stop(BACK);
-        cluster.tamadaTold(scope + "\\nYes I am aware\\n", NO_VARIABLE, "remove", scope);
+        cluster.tamadaWithInput(scope + "\\nYes I am aware\\n", NO_VARIABLE, "remove", scope);
         assertThatThrownBy(() -> cluster.tamada("show-config"))
                 .hasMessageContaining("has no configuration in etcd");
     }
@@ -286,7 +288,7 @@ class CliTest {
     @Test
     @Thorough
     void aClusterIsDemotedAndStandsAloneAgain() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         cluster.awaitOnePrimaryAndStreaming(3, BACK);
 
         assertThat(
@@ -304,20 +306,20 @@ class CliTest {
     @Test
     @Thorough
     void whatAnEditorLeavesIsAppliedWhenItIsConfirmed() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         cluster.awaitOnePrimaryAndStreaming(3, BACK);
         String editing = "EDITOR=sed -i s/^ttl:.*/ttl:\\ 9/";
 
-        assertThat(cluster.tamadaTold("n\\n", editing, "edit-config"))
+        assertThat(cluster.tamadaWithInput("n\\n", editing, "edit-config"))
                 .contains("+ttl: 9", "Apply these changes? [y/N]: ")
                 .doesNotContain("Configuration changed");
-        assertThat(cluster.tamadaTold("y\\n", editing, "edit-config"))
+        assertThat(cluster.tamadaWithInput("y\\n", editing, "edit-config"))
                 .contains("Configuration changed");
         assertThat(cluster.tamada("show-config")).contains("ttl: 9\n");
-        assertThat(cluster.tamadaTold("ttl: 5\\n", editing, "edit-config", "--apply", "-"))
+        assertThat(cluster.tamadaWithInput("ttl: 5\\n", editing, "edit-config", "--apply", "-"))
                 .contains("+ttl: 5", "Use --force option to apply changes");
         assertThat(
-                        cluster.tamadaTold(
+                        cluster.tamadaWithInput(
                                 "ttl: 5\\n", editing, "edit-config", "--apply", "-", "--force"))
                 .contains("Configuration changed");
     }

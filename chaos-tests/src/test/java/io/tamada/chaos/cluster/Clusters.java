@@ -35,7 +35,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
     }
 
     /// The cluster of the class, started when the first test asks for it, and whole.
-    public TestCluster whole(ClusterPlan plan) {
+    public TestCluster healthy(ClusterPlan plan) {
         if (shared.isEmpty()) {
             shared.add(TestCluster.planned(plan, "test" + NUMBER.incrementAndGet()));
             shared.getFirst().start();
@@ -52,7 +52,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        System.out.println("-- " + sentence(context));
+        System.out.println("-- " + message(context));
     }
 
     @Override
@@ -82,12 +82,12 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
         List<TestCluster> all = new ArrayList<>(shared);
         all.addAll(own);
         for (TestCluster cluster : all) {
-            String story = cluster.keepLogs(KEPT.resolve(test));
+            String summary = cluster.keepLogs(KEPT.resolve(test));
             context.getExecutionException()
                     .ifPresent(
                             why ->
                                     System.out.println(
-                                            "FAILED " + test + ": " + why + "\n" + story));
+                                            "FAILED " + test + ": " + why + "\n" + summary));
         }
     }
 
@@ -101,7 +101,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
         clusters.clear();
     }
 
-    private static String sentence(ExtensionContext context) {
+    private static String message(ExtensionContext context) {
         return context.getRequiredTestMethod()
                 .getName()
                 .replaceAll("([A-Z])", " $1")

@@ -20,13 +20,13 @@ class FailsafeClusterTest {
         // A member is waited for as long as a loop and a round of retries take: time to start an
         // agent, also on a busy machine.
         TestCluster cluster =
-                CLUSTERS.whole(
+                CLUSTERS.healthy(
                         ClusterPlan.threeNodes()
                                 .withTimes(9, 1, 4)
                                 .withDcs("failsafe_mode", "true"));
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         awaitFailsafeKey(cluster);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
         TestNode standby = cluster.others(primary).getFirst();
         Duration ttl = Duration.ofSeconds(cluster.plan().ttlSeconds());
@@ -65,7 +65,7 @@ class FailsafeClusterTest {
                 CLUSTERS.planned(ClusterPlan.threeNodes().withDcs("failsafe_mode", "true")).start();
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
         awaitFailsafeKey(cluster);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
         Duration ttl = Duration.ofSeconds(cluster.plan().ttlSeconds());
 

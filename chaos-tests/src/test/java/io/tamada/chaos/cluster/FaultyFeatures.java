@@ -96,7 +96,7 @@ public final class FaultyFeatures {
         }
 
         @Override
-        public String describeStop(Member stopped, Duration within) {
+        public String describeStop(Member stopped, Duration timeout) {
             return "";
         }
     }

@@ -17,9 +17,9 @@ class FencingTest {
 
     @Test
     void aPrimaryWhoseAgentIsKilledAcknowledgesNothingOnceAnotherLeads() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
         long killed = System.nanoTime();
@@ -35,16 +35,16 @@ class FencingTest {
 
     @Test
     void anAgentThatSleepsForTwoTtlsFindsItsServerEndedAndRejoins() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
         long stopped = System.nanoTime();
-        old.agent().signal(Signals.STOP);
+        old.agent().signal(TestSignal.STOP);
         Await.pause(Duration.ofSeconds(2L * cluster.plan().ttlSeconds()));
         assertThat(Processes.ofInstance(old.dataDirectory())).isEmpty();
-        old.agent().signal(Signals.CONT);
+        old.agent().signal(TestSignal.CONT);
 
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         assertThat(old.rest("/patroni").json().at("/tamada/guard/state").asText())

@@ -80,9 +80,9 @@ class HooksTest {
     @Test
     @Thorough
     void aConfigurationThatTheServerWouldNotStartWithIsRefused() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes().withNodes(2));
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes().withNodes(2));
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(2, BACK);
-        Rest.Answer answer =
+        Rest.RestResponse answer =
                 Rest.command(
                         primary.restPort(),
                         "PATCH",
@@ -111,7 +111,7 @@ class HooksTest {
                         """
                                 .formatted(
                                         Sql.REPLICATION_PASSWORD,
-                                        Programs.POSTGRES,
+                                        TestBinaries.POSTGRES,
                                         source.postgresPort()));
         Path replica =
                 script(
@@ -122,7 +122,7 @@ class HooksTest {
                         echo "$@" > "$(dirname "$d")/replica.arguments"
                         exec %s/pg_basebackup -D "$d" -d "$c" -X stream -c fast
                         """
-                                .formatted(Programs.POSTGRES));
+                                .formatted(TestBinaries.POSTGRES));
         TestCluster cluster =
                 CLUSTERS.planned(
                         ClusterPlan.threeNodes()

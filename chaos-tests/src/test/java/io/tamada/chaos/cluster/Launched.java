@@ -54,13 +54,13 @@ public final class Launched {
     /// Runs a short command to its end.
     ///
     /// @return its output, both streams.
-    /// @throws AssertionError when it fails or takes longer than `within`.
-    public static String run(As user, Path directory, Duration within, List<String> line) {
+    /// @throws AssertionError when it fails or takes longer than `timeout`.
+    public static String run(As user, Path directory, Duration timeout, List<String> line) {
         try {
             Path out = Files.createTempFile("tamada-run", ".out");
             try {
                 Launched command = start(user, directory, out, Map.of(), line);
-                int code = command.exitWithin(within);
+                int code = command.exitWithin(timeout);
                 String text = Files.readString(out);
                 if (code != 0) {
                     throw new AssertionError(
@@ -117,16 +117,16 @@ public final class Launched {
         return process.isAlive();
     }
 
-    public void signal(Signals signal) {
+    public void signal(TestSignal signal) {
         if (process.isAlive()) {
             signal.to(process.pid());
         }
     }
 
     /// @return the exit code; a signal's number plus 128 when one ended it.
-    public int exitWithin(Duration within) {
+    public int exitWithin(Duration timeout) {
         try {
-            if (process.waitFor(within.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 return process.exitValue();
             }
         } catch (InterruptedException e) {
@@ -135,12 +135,12 @@ public final class Launched {
         }
         throw new AssertionError(
                 "process %d did not end within %.1f s; its last lines:%n%s"
-                        .formatted(pid(), within.toMillis() / 1000.0, tail(20)));
+                        .formatted(pid(), timeout.toMillis() / 1000.0, tail(20)));
     }
 
     /// SIGKILL, also for one that is stopped, and its end awaited.
     public void kill() {
-        signal(Signals.KILL);
+        signal(TestSignal.KILL);
         exitWithin(Duration.ofSeconds(10));
     }
 

@@ -32,7 +32,7 @@ class LeaderChangeDisplayTest {
 
     @Test
     void aSwitchoverAndAFailoverAreShownAsSuch() {
-        TestCluster cluster = CLUSTERS.whole(PLAN);
+        TestCluster cluster = CLUSTERS.healthy(PLAN);
         TestNode first = cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT);
         TestNode second = cluster.others(first).getFirst();
         TestNode observer = cluster.others(first).getLast();

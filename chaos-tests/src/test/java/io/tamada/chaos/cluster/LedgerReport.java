@@ -1,7 +1,7 @@
 package io.tamada.chaos.cluster;
 
-import io.tamada.chaos.cluster.Ledger.Acknowledged;
-import io.tamada.chaos.cluster.Ledger.Failed;
+import io.tamada.chaos.cluster.WriteLedger.Acknowledged;
+import io.tamada.chaos.cluster.WriteLedger.Failed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What the writers of a [Ledger] have seen, in the order of the acknowledgements.
+/// What the writers of a [WriteLedger] have seen, in the order of the acknowledgements.
 public record LedgerReport(List<Acknowledged> acknowledged, List<Failed> failed) {
 
     public LedgerReport {

@@ -90,25 +90,25 @@ public final class LoopbackNodes implements AutoCloseable {
     }
 
     /// Signals every process of a node, the agent first, which would bring the others back.
-    public void signal(int node, Signals signal) {
+    public void signal(int node, TestSignal signal) {
         agent(node).signal(signal);
         Processes.withArgument(volume(node) + "/").forEach(signal::to);
         Processes.ofInstance(volume(node).resolve("data")).forEach(signal::to);
     }
 
     public void kill(int node) {
-        signal(node, Signals.KILL);
+        signal(node, TestSignal.KILL);
         agent(node).kill();
         Processes.killInstance(volume(node).resolve("data"));
     }
 
     void killProxy() {
         Processes.withArgument(volume(1).resolve("haproxy.cfg").toString())
-                .forEach(Signals.KILL::to);
+                .forEach(TestSignal.KILL::to);
     }
 
     public boolean isPrimary(int node) {
-        return Rest.ask("127.0.0." + node, api, "/primary").status() == 200;
+        return Rest.query("127.0.0." + node, api, "/primary").status() == 200;
     }
 
     public Connection connect(int node) throws SQLException {
@@ -130,17 +130,17 @@ public final class LoopbackNodes implements AutoCloseable {
     }
 
     JsonNode cluster() {
-        return Rest.ask(api, "/cluster").json();
+        return Rest.query(api, "/cluster").json();
     }
 
     List<String> named(String state) {
         return members().stream().filter(member -> member.endsWith(state)).toList();
     }
 
-    public void awaitWhole(int count, Duration within) {
+    public void awaitHealthy(int count, Duration timeout) {
         Await.until(
                 count + " nodes, one of them leading and the others streaming",
-                within,
+                timeout,
                 () ->
                         members().size() == count
                                 && named(" leader running").size() == 1

@@ -21,7 +21,7 @@ class MemberRemovalTest {
 
     @Test
     void aLostMemberIsForgottenWithItsSlotAndStaysOutUntilItIsLetIn() throws IOException {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT);
         TestNode lost = cluster.others(primary).getLast();
         assertThatThrownBy(() -> cluster.tamada("leave", lost.name()))

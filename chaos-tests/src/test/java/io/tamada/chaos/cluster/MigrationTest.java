@@ -34,11 +34,11 @@ class MigrationTest {
         cluster.start();
         TestNode leader = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
         cluster.awaitSynchronousStandbys("sync", 1, BACK);
-        Ledger ledger =
+        WriteLedger ledger =
                 CLUSTERS.closing(
-                        Ledger.begin(cluster, leader)
+                        WriteLedger.begin(cluster, leader)
                                 .withClientThrough(cluster.proxy().writePort()));
-        ledger.awaitWriteAfter(Ledger.CLIENT, System.nanoTime(), "", BACK);
+        ledger.awaitWriteAfter(WriteLedger.CLIENT, System.nanoTime(), "", BACK);
 
         leader = replaceAll(cluster, ledger, leader, AgentProgram.tamada());
         leader = replaceAll(cluster, ledger, leader, AgentProgram.patroni());
@@ -75,17 +75,17 @@ class MigrationTest {
         TestNode tamada = cluster.others(leader).getFirst();
         exchange(tamada, AgentProgram.tamada());
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(leader);
-        Ledger ledger =
+        WriteLedger ledger =
                 CLUSTERS.closing(
-                        Ledger.begin(cluster, leader)
+                        WriteLedger.begin(cluster, leader)
                                 .withClientThrough(cluster.proxy().writePort()));
         for (int round = 0; round < 4; round++) {
-            ledger.awaitWriteAfter(Ledger.CLIENT, System.nanoTime(), "", BACK);
+            ledger.awaitWriteAfter(WriteLedger.CLIENT, System.nanoTime(), "", BACK);
             cluster.awaitSynchronousStandbys(quorum ? "quorum" : "sync", 1, BACK);
             TestNode old = leader;
             long killed = System.nanoTime();
             old.killHard();
-            long back = ledger.awaitWriteAfter(Ledger.CLIENT, killed, old.name(), BACK);
+            long back = ledger.awaitWriteAfter(WriteLedger.CLIENT, killed, old.name(), BACK);
             old.start();
             leader = cluster.awaitOnePrimaryAndStreaming(3, BACK);
             System.out.printf(
@@ -234,7 +234,7 @@ class MigrationTest {
     ///
     /// @return who leads then.
     private static TestNode replaceAll(
-            TestCluster cluster, Ledger ledger, TestNode leader, AgentProgram program) {
+            TestCluster cluster, WriteLedger ledger, TestNode leader, AgentProgram program) {
         List<TestNode> standbys = cluster.others(leader);
         for (TestNode standby : standbys) {
             replace(cluster, standby, program);
@@ -242,7 +242,7 @@ class MigrationTest {
         }
         long asked = System.nanoTime();
         TestNode next = switchOver(cluster, leader, standbys);
-        ledger.awaitWriteAfter(Ledger.CLIENT, asked, leader.name(), BACK);
+        ledger.awaitWriteAfter(WriteLedger.CLIENT, asked, leader.name(), BACK);
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(next);
         replace(cluster, leader, program);
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(next);

@@ -28,7 +28,7 @@ class MonitoringTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String SECRET = "whsec_b25seS1mb3ItdGhpcy10ZXN0LTAxMjM0";
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -47,7 +47,7 @@ class MonitoringTest {
         Launched.run(
                 Launched.As.CALLER,
                 TestPrometheus.SHIPPED,
-                PATIENCE,
+                TIMEOUT,
                 List.of("promtool", "test", "rules", "alerts.test.yml"));
         assertThat(found("alert: (\\w+)", "alerts.yml"))
                 .isNotEmpty()
@@ -96,7 +96,7 @@ class MonitoringTest {
                 Launched.run(
                         Launched.As.CALLER,
                         cluster.directory(),
-                        PATIENCE,
+                        TIMEOUT,
                         List.of(
                                 "curl",
                                 "-s",
@@ -129,25 +129,26 @@ class MonitoringTest {
 
         old.killHard();
         receiverIsUp = true;
-        String story =
-                cluster.awaitPrimaryOtherThan(old, PATIENCE).name()
+        String summary =
+                cluster.awaitPrimaryOtherThan(old, TIMEOUT).name()
                         + " took over from "
                         + old.name();
         for (Launched follower : List.of(stream, events, watch)) {
-            Await.until(story, PATIENCE, () -> follower.output().contains(story), follower::output);
+            Await.until(
+                    summary, TIMEOUT, () -> follower.output().contains(summary), follower::output);
         }
         prometheus.awaitData("ALERTS{alertname='FailoverOccurred'}");
         prometheus.awaitData(
                 "ALERTS{alertname='ReplicationBroken', node='%s'}".formatted(old.name()));
         Await.until(
                 "the death at the webhook",
-                PATIENCE,
+                TIMEOUT,
                 () -> kinds().contains("node_unhealthy"),
                 received::toString);
         old.start();
         Await.until(
                 "the return at the webhook",
-                PATIENCE,
+                TIMEOUT,
                 () -> kinds().contains("node_recovered"),
                 received::toString);
         assertThat(kinds())
@@ -164,7 +165,7 @@ class MonitoringTest {
 
         assertThat(cluster.tamada("report", "--failover"))
                 .contains(
-                        story,
+                        summary,
                         "ran out; its machine answers, and no agent runs there",
                         "| promote |",
                         old.name() + " is back");
@@ -226,13 +227,13 @@ class MonitoringTest {
     private static void checkScrape(TestCluster cluster, TestNode leader) throws IOException {
         String scrape = leader.rest("/metrics").body();
         Files.writeString(cluster.directory().resolve("scrape"), scrape);
-        String complaints =
+        String errors =
                 Launched.run(
                         Launched.As.CALLER,
                         cluster.directory(),
-                        PATIENCE,
+                        TIMEOUT,
                         List.of("sh", "-c", "promtool check metrics <scrape; true"));
-        assertThat(complaints.lines())
+        assertThat(errors.lines())
                 .allMatch(line -> EXCUSED.keySet().stream().anyMatch(line::matches));
         // The lag in seconds is absent while a standby is behind and has not been measured.
         List<String> shape =

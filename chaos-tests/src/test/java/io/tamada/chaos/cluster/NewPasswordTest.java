@@ -25,7 +25,7 @@ class NewPasswordTest {
         Sql.execute(primary.postgresPort(), "ALTER ROLE replicator PASSWORD 'a new one'");
         for (TestNode node : cluster.nodes()) {
             node.editConfig(text -> text.replace(Sql.REPLICATION_PASSWORD, "a new one"));
-            Signals.HUP.to(node.agent().pid());
+            TestSignal.HUP.to(node.agent().pid());
         }
         Await.until(
                 "the reload of " + standby,
@@ -37,7 +37,7 @@ class NewPasswordTest {
                 "SELECT pid FROM pg_stat_replication WHERE state = 'streaming' AND application_name = '%s'"
                         .formatted(standby.name());
         List<String> before = Sql.column(primary.postgresPort(), streams);
-        Signals.TERM.to(Processes.withTitle(standby.dataDirectory(), "walreceiver"));
+        TestSignal.TERM.to(Processes.withTitle(standby.dataDirectory(), "walreceiver"));
         Await.until(
                 standby + " to stream again",
                 SOON,

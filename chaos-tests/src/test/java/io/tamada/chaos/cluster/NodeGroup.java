@@ -113,7 +113,7 @@ public final class NodeGroup {
                 UNTIL_DONE,
                 () -> {
                     List<Long> left = processes();
-                    left.forEach(Signals.KILL::to);
+                    left.forEach(TestSignal.KILL::to);
                     // A process that exits is listed no more before it has left the group.
                     return left.isEmpty() && directory.toFile().delete();
                 },

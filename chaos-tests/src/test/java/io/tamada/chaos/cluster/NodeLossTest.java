@@ -28,17 +28,18 @@ class NodeLossTest {
 
     @Test
     void aClientIsWritingAgainAfterThePrimarysNodeIsKilled() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        Ledger ledger =
+        WriteLedger ledger =
                 CLUSTERS.closing(
-                        Ledger.begin(cluster, old).withClientThrough(cluster.proxy().writePort()));
-        ledger.awaitWriteAfter(Ledger.CLIENT, System.nanoTime(), "", BACK);
+                        WriteLedger.begin(cluster, old)
+                                .withClientThrough(cluster.proxy().writePort()));
+        ledger.awaitWriteAfter(WriteLedger.CLIENT, System.nanoTime(), "", BACK);
         Await.pause(Duration.ofSeconds(1));
 
         long killed = System.nanoTime();
         old.killHard();
-        long back = ledger.awaitWriteAfter(Ledger.CLIENT, killed, old.name(), BACK);
+        long back = ledger.awaitWriteAfter(WriteLedger.CLIENT, killed, old.name(), BACK);
         System.out.printf(
                 "node SIGKILL to a client's write elsewhere: %.2f s%n", seconds(killed, back));
 
@@ -60,7 +61,7 @@ class NodeLossTest {
     @Test
     @Tag("slow")
     void aFormerPrimaryWithWalOfItsOwnReturnsByRewind() throws Exception {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         Sql.execute(old.postgresPort(), "CREATE TABLE IF NOT EXISTS apart (a int)");
         awaitTableOnStandbys(cluster, old);
@@ -100,7 +101,7 @@ class NodeLossTest {
     private static void writeUnsent(TestNode primary) throws SQLException {
         for (long pid : Processes.ofInstance(primary.dataDirectory())) {
             if (Processes.title(pid).contains("walsender")) {
-                Signals.STOP.to(pid);
+                TestSignal.STOP.to(pid);
             }
         }
         Sql.execute(
@@ -122,10 +123,10 @@ class NodeLossTest {
     @Test
     @Tag("slow")
     void aKilledPostmasterComesBackInPlaceOnTheSameTimeline() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         String timeline = timeline(primary);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
         long postmaster = Processes.postmaster(primary.dataDirectory());
@@ -146,10 +147,10 @@ class NodeLossTest {
     @Test
     @Thorough
     void aLostStandbyCostsTheClientsNothingAndComesBack() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode lost = cluster.others(primary).getFirst();
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
         lost.killHard();
@@ -168,9 +169,9 @@ class NodeLossTest {
     @Test
     @Tag("slow")
     void aClusterThatLosesPowerComesBackWithEveryRow() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode before = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, before));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, before));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
         Await.pause(Duration.ofSeconds(1));
         LedgerReport report = ledger.end();
@@ -185,12 +186,12 @@ class NodeLossTest {
     @Test
     @Thorough
     void aClusterThatIsStoppedInOrderComesBackWithEveryRow() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode before = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, before));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, before));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
-        cluster.nodes().forEach(node -> node.agent().signal(Signals.TERM));
+        cluster.nodes().forEach(node -> node.agent().signal(TestSignal.TERM));
         var codes =
                 cluster.nodes().stream()
                         .collect(

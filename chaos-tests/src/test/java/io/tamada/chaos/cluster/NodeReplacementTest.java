@@ -86,7 +86,7 @@ class NodeReplacementTest {
         nodes.start(1);
         nodes.await(2, SYNCHRONOUS, "1");
         nodes.awaitMembership(2, "db1 learner", "db2 voter");
-        nodes.agent(2).signal(Signals.TERM);
+        nodes.agent(2).signal(TestSignal.TERM);
         assertThat(nodes.agent(2).exitWithin(TIMEOUT)).isZero();
         awaitWritesAfterALease();
 

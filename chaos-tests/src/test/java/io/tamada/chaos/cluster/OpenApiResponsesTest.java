@@ -29,7 +29,7 @@ class OpenApiResponsesTest {
     @Test
     void theBodiesOfAPrimaryAndAStandbyMatchTheirSchemas() {
         TestCluster cluster =
-                CLUSTERS.whole(
+                CLUSTERS.healthy(
                         ClusterPlan.threeNodes()
                                 .withNodes(2)
                                 .withEtcdMembers(1)
@@ -40,7 +40,7 @@ class OpenApiResponsesTest {
                         "the OpenAPI document",
                         Duration.ofSeconds(30),
                         () -> {
-                            Rest.Answer answer = primary.rest(OpenApiDocument.PATH);
+                            Rest.RestResponse answer = primary.rest(OpenApiDocument.PATH);
                             return answer.status() == 200
                                     ? new Await.Seen.Yes<>(answer.json())
                                     : new Await.Seen.NotYet<>(answer.body());
@@ -67,7 +67,7 @@ class OpenApiResponsesTest {
     }
 
     private void check(TestNode node, String method, String path, String uri) {
-        Rest.Answer answer = Rest.command(node.restPort(), method, uri, "");
+        Rest.RestResponse answer = Rest.command(node.restPort(), method, uri, "");
         String request = "%s %s on %s: %s".formatted(method, uri, node.name(), answer);
         JsonNode responses =
                 document.path("paths")

@@ -31,7 +31,7 @@ class PlannedStopTest {
         PooledClients.createApplication(first);
         cluster.tamada("pooling", "on");
 
-        try (Connection direct = Sql.connectPatiently(first.postgresPort())) {
+        try (Connection direct = Sql.connectWithoutTimeout(first.postgresPort())) {
             execute(direct, "BEGIN; SELECT pg_sleep(2.1)");
             assertThat(cluster.switchOver(first).body()).startsWith("Successfully");
         }

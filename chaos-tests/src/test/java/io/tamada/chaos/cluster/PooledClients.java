@@ -111,11 +111,11 @@ public final class PooledClients implements AutoCloseable {
     }
 
     /// Waits until every client has committed once more: none hangs.
-    public void awaitAll(Duration within) {
+    public void awaitAll(Duration timeout) {
         long now = System.nanoTime();
         Await.until(
                 "a commit of every client",
-                within,
+                timeout,
                 () ->
                         lastSent.values().stream().filter(sent -> sent > now).count()
                                 == threads.size(),

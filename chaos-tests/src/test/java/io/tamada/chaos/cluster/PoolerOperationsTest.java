@@ -110,7 +110,7 @@ class PoolerOperationsTest {
                 answers.add(
                         workers.submit(
                                 () ->
-                                        ask(
+                                        query(
                                                 leader.poolerPort(),
                                                 "app",
                                                 database,
@@ -139,8 +139,9 @@ class PoolerOperationsTest {
                         () -> leader.rest("/pooler").body(),
                         "max_connections.*\"pools_client_waiting\":[1-9]");
                 for (int i = 0; i < 10; i++) {
-                    assertThat(ask(leader.postgresPort(), "app", "app", "SELECT 1")).isEqualTo("1");
-                    assertThat(ask(leader.poolerPort(), "app", "d" + (20 + i), "SELECT 1"))
+                    assertThat(query(leader.postgresPort(), "app", "app", "SELECT 1"))
+                            .isEqualTo("1");
+                    assertThat(query(leader.poolerPort(), "app", "d" + (20 + i), "SELECT 1"))
                             .isEqualTo("1");
                 }
             } finally {
@@ -210,7 +211,7 @@ class PoolerOperationsTest {
 
     private void missingDatabasesAndUnsupportedParametersFailAtOnce() throws SQLException {
         int port = leader.poolerPort();
-        assertThat(ask(port, "app", "mistyped", "SELECT 1"))
+        assertThat(query(port, "app", "mistyped", "SELECT 1"))
                 .containsPattern("does not exist|database removed");
         try (Connection session = connect(port, "app", "d5")) {
             execute(session, "SELECT 1");
@@ -240,7 +241,7 @@ class PoolerOperationsTest {
             assertThat(answer(session, "SHOW search_path")).isEqualTo("sales");
             assertThat(answer(session, "SHOW statement_timeout")).isEqualTo("0");
         }
-        assertThat(ask(leader.poolerPort(), "app", "d8", "SHOW IntervalStyle"))
+        assertThat(query(leader.poolerPort(), "app", "d8", "SHOW IntervalStyle"))
                 .isEqualTo("postgres");
     }
 
@@ -261,7 +262,7 @@ class PoolerOperationsTest {
                     .containsPattern("password authentication failed|query_wait_timeout");
             assertThat(answer(unchanged, "SELECT 1")).isEqualTo("1");
         }
-        assertThat(ask(port, "app", "d6", "SELECT 1")).isEqualTo("1");
+        assertThat(query(port, "app", "d6", "SELECT 1")).isEqualTo("1");
     }
 
     private void aRevokedPrivilegeApplies() throws SQLException {
@@ -289,7 +290,7 @@ class PoolerOperationsTest {
             awaitAnswer(node.poolerPort(), "app", client, "SELECT 1", "1");
         }
         assertThat(
-                        ask(
+                        query(
                                 leader.postgresPort(),
                                 "app",
                                 "postgres",
@@ -356,7 +357,7 @@ class PoolerOperationsTest {
         }
     }
 
-    private static String ask(int port, String user, String database, String query) {
+    private static String query(int port, String user, String database, String query) {
         try (Connection session = connect(port, user, database)) {
             return answer(session, query);
         } catch (SQLException failure) {
@@ -368,7 +369,7 @@ class PoolerOperationsTest {
             int port, String user, String database, String query, String pattern) {
         awaitMatch(
                 user + " in " + database,
-                () -> ask(port, user, database, query),
+                () -> query(port, user, database, query),
                 "(?s)^" + pattern + "$");
     }
 

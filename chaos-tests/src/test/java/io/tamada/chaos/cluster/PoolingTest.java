@@ -26,7 +26,7 @@ class PoolingTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PACE = Duration.ofMillis(30);
 
     private TestCluster cluster;
@@ -53,19 +53,19 @@ class PoolingTest {
             CREATE ROLE expired LOGIN PASSWORD 'x' VALID UNTIL '2001-01-01';
             CREATE ROLE banned; CREATE ROLE outsider LOGIN PASSWORD 'x' IN ROLE banned""");
         assertThat(leader.rest("/pooler").status()).isEqualTo(503);
-        String said = cluster.tamada("pooling", "on", "--pool-size", "4");
-        assertThat(said.contains("cannot pool prepared statements"))
-                .as(said)
+        String reported = cluster.tamada("pooling", "on", "--pool-size", "4");
+        assertThat(reported.contains("cannot pool prepared statements"))
+                .as(reported)
                 .isEqualTo(!PooledClients.PREPARES);
     }
 
     private TestNode whole() {
         TestNode leader = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
-        cluster.awaitSynchronousStandbys("quorum", 2, PATIENCE);
+        cluster.awaitSynchronousStandbys("quorum", 2, TIMEOUT);
         return leader;
     }
 
-    private static Rest.Answer restart(TestNode node) {
+    private static Rest.RestResponse restart(TestNode node) {
         return Rest.command(node.restPort(), "POST", "/restart", "{}");
     }
 
@@ -86,7 +86,7 @@ class PoolingTest {
                         node ->
                                 clients.writing(node.poolerPort(), 1, PACE)
                                         .reading(node.poolerPort() + 1, PACE));
-        clients.awaitAll(PATIENCE);
+        clients.awaitAll(TIMEOUT);
         clients.takeFailures();
 
         try (Connection report = PooledClients.connect(whole().poolerPort())) {
@@ -104,12 +104,12 @@ class PoolingTest {
         assertThat(restart(whole()).body())
                 .contains("restarted successfully", "Pooled clients that waited");
         assertThat(restart(cluster.others(whole()).getFirst()).status()).isEqualTo(200);
-        clients.awaitAll(PATIENCE);
+        clients.awaitAll(TIMEOUT);
         assertThat(clients.takeFailures()).isEmpty();
         TestNode leader = whole();
         Await.until(
                 "the poolers' metrics",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         leader.rest("/metrics")
                                 .body()
@@ -164,15 +164,15 @@ class PoolingTest {
             cluster.tamada("pooling", "on");
             try (PooledClients clients = new PooledClients().writing(port, 12, PACE);
                     Connection idle = PooledClients.connect(port)) {
-                clients.awaitAll(PATIENCE);
+                clients.awaitAll(TIMEOUT);
                 if (silent) {
-                    old.agent().signal(Signals.STOP);
+                    old.agent().signal(TestSignal.STOP);
                     Processes.killGuard(old.dataDirectory());
-                    Processes.ofInstance(old.dataDirectory()).forEach(Signals.STOP::to);
+                    Processes.ofInstance(old.dataDirectory()).forEach(TestSignal.STOP::to);
                 } else {
                     old.killHard();
                 }
-                cluster.awaitPrimaryOtherThan(old, PATIENCE);
+                cluster.awaitPrimaryOtherThan(old, TIMEOUT);
                 clients.awaitAll(Duration.ofSeconds(5));
                 assertThat(clients.takeFailures()).hasSizeLessThanOrEqualTo(12);
                 if (!silent || PooledClients.PREPARES) {
@@ -194,11 +194,11 @@ class PoolingTest {
             Thread.ofPlatform().daemon().start(() -> cluster.switchOver(old));
             Await.until(
                     step,
-                    PATIENCE,
+                    TIMEOUT,
                     () -> old.agent().output().indexOf(step, before) >= 0,
                     () -> old.agentTail(5));
             old.killAgent();
-            TestNode next = cluster.awaitPrimaryOtherThan(old, PATIENCE);
+            TestNode next = cluster.awaitPrimaryOtherThan(old, TIMEOUT);
             for (TestNode other : cluster.others(old)) {
                 Await.until(
                         "a pooler at " + next,
@@ -211,7 +211,7 @@ class PoolingTest {
             }
             assertThat(isPaused(old)).as(step).isFalse();
             old.start();
-            clients.awaitAll(PATIENCE);
+            clients.awaitAll(TIMEOUT);
         }
         assertThat(clients.takeFailures()).noneMatch(failure -> failure.contains("read-only"));
 
@@ -221,7 +221,7 @@ class PoolingTest {
                 "POST",
                 "/pooler",
                 "{\"step\": \"pause\", \"member\": \"" + whole() + "\"}");
-        hanging.agent().signal(Signals.STOP);
+        hanging.agent().signal(TestSignal.STOP);
         assertThat(isPaused(hanging)).isTrue();
         clients.awaitAll(Duration.ofSeconds(8));
     }

@@ -14,19 +14,19 @@ public final class Ports {
 
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_000;
-    private static final int MOST_TRIES = 1_000;
+    private static final int MAX_TRIES = 1_000;
     private static final Set<Integer> GIVEN = new HashSet<>();
 
     private Ports() {}
 
     public static synchronized int free() {
-        for (int tries = 0; tries < MOST_TRIES; tries++) {
+        for (int tries = 0; tries < MAX_TRIES; tries++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
             if (take(port)) {
                 return port;
             }
         }
-        throw new IllegalStateException("no free port after " + MOST_TRIES + " tries");
+        throw new IllegalStateException("no free port after " + MAX_TRIES + " tries");
     }
 
     /// The first of two in a row.

@@ -41,7 +41,7 @@ public final class Processes {
                 UNTIL_GONE,
                 () -> {
                     List<Long> left = ofInstance(dataDirectory);
-                    left.forEach(Signals.KILL::to);
+                    left.forEach(TestSignal.KILL::to);
                     return left.isEmpty();
                 },
                 () -> ofInstance(dataDirectory) + " still there");
@@ -73,7 +73,7 @@ public final class Processes {
     public static void killGuard(Path dataDirectory) {
         long pid = guard(dataDirectory);
         if (pid != 0) {
-            Signals.KILL.to(pid);
+            TestSignal.KILL.to(pid);
         }
     }
 

@@ -26,7 +26,7 @@ public final class Rest {
     private Rest() {}
 
     /// @param status 0 when there was no answer.
-    public record Answer(int status, String body) {
+    public record RestResponse(int status, String body) {
 
         /// A missing node when the body is no JSON.
         public JsonNode json() {
@@ -39,11 +39,11 @@ public final class Rest {
     }
 
     /// @param path with its first slash.
-    public static Answer ask(int port, String path) {
-        return ask("127.0.0.1", port, path);
+    public static RestResponse query(int port, String path) {
+        return query("127.0.0.1", port, path);
     }
 
-    public static Answer ask(String host, int port, String path) {
+    public static RestResponse query(String host, int port, String path) {
         return send(
                 HttpRequest.newBuilder(URI.create("http://" + host + ":" + port + path))
                         .timeout(DEADLINE)
@@ -51,7 +51,7 @@ public final class Rest {
     }
 
     /// Sends a command, and waits for what comes of it.
-    public static Answer command(int port, String method, String path, String body) {
+    public static RestResponse command(int port, String method, String path, String body) {
         return send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
@@ -59,16 +59,16 @@ public final class Rest {
                         .build());
     }
 
-    private static Answer send(HttpRequest request) {
+    private static RestResponse send(HttpRequest request) {
         try {
             HttpResponse<String> answer =
                     CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
-            return new Answer(answer.statusCode(), answer.body());
+            return new RestResponse(answer.statusCode(), answer.body());
         } catch (IOException e) {
-            return new Answer(0, e.toString());
+            return new RestResponse(0, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Answer(0, e.toString());
+            return new RestResponse(0, e.toString());
         }
     }
 }

@@ -17,14 +17,14 @@ class RestCommandsTest {
 
     @Test
     void aSwitchoverThatIsAskedForLosesNothingAndSaysWhatCameOfIt() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode next = cluster.others(old).getFirst();
         TestNode asked = cluster.others(old).getLast();
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
-        Rest.Answer answer =
+        Rest.RestResponse answer =
                 Rest.command(
                         asked.restPort(),
                         "POST",
@@ -34,7 +34,7 @@ class RestCommandsTest {
 
         assertThat(answer)
                 .isEqualTo(
-                        new Rest.Answer(
+                        new Rest.RestResponse(
                                 200, "Successfully switched over to \"" + next.name() + "\""));
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(next);
         LedgerReport report = ledger.end();
@@ -47,14 +47,14 @@ class RestCommandsTest {
 
     @Test
     void aRestartEndsWhenTheServerAnswersAgainAndKeepsTheLeader() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
         int timeline = primary.rest("/patroni").json().path("timeline").asInt();
         for (TestNode node : new TestNode[] {primary, standby}) {
             long postmaster = Processes.postmaster(node.dataDirectory());
-            Rest.Answer answer = Rest.command(node.restPort(), "POST", "/restart", "{}");
-            assertThat(answer).isEqualTo(new Rest.Answer(200, "restarted successfully"));
+            Rest.RestResponse answer = Rest.command(node.restPort(), "POST", "/restart", "{}");
+            assertThat(answer).isEqualTo(new Rest.RestResponse(200, "restarted successfully"));
             assertThat(Processes.postmaster(node.dataDirectory())).isNotEqualTo(postmaster);
         }
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(primary);
@@ -63,7 +63,7 @@ class RestCommandsTest {
 
     @Test
     void patronictlSwitchesRestartsPausesReconfiguresAndCopiesAnew() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
         String scope = cluster.scope();

@@ -63,7 +63,7 @@ class RollingRestartTest {
                 .contains(
                         "tamada_durable_operations_active{",
                         "tamada_durable_operations_finished_total{");
-        Rest.Answer refused =
+        Rest.RestResponse refused =
                 Rest.command(
                         leader.restPort(),
                         "POST",

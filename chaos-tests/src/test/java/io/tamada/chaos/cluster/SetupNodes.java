@@ -51,7 +51,7 @@ final class SetupNodes implements AutoCloseable {
     /// Returns the options that differ from node to node.
     String own(int node) {
         return " --yes --name db%d --address 127.0.0.%1$d --bin-dir %s --data-dir '%s' --output %s"
-                .formatted(node, Programs.POSTGRES, data(node), file(node));
+                .formatted(node, TestBinaries.POSTGRES, data(node), file(node));
     }
 
     /// Creates the cluster on node 1.
@@ -65,7 +65,7 @@ final class SetupNodes implements AutoCloseable {
     Launched start(String line) {
         String functions =
                 "tamada() { '%s' \"$@\"; }; PATH=%s:$PATH; "
-                        .formatted(AgentProgram.launcher(), Programs.POSTGRES);
+                        .formatted(AgentProgram.launcher(), TestBinaries.POSTGRES);
         return Launched.start(
                 Launched.As.CALLER,
                 place,
@@ -110,7 +110,7 @@ final class SetupNodes implements AutoCloseable {
     void stop(int node) {
         Processes.withArgument(file(node).toString()).stream()
                 .filter(pid -> Processes.title(pid).contains("tamada-init"))
-                .forEach(Signals.TERM::to);
+                .forEach(TestSignal.TERM::to);
         Await.until(
                 "node " + node + " to stop",
                 TIMEOUT,
@@ -122,9 +122,9 @@ final class SetupNodes implements AutoCloseable {
     public void close() throws IOException {
         // The agents come first, because they would start the other processes again.
         for (int node = 1; node <= 3; node++) {
-            Processes.withArgument(file(node).toString()).forEach(Signals.KILL::to);
+            Processes.withArgument(file(node).toString()).forEach(TestSignal.KILL::to);
         }
-        Processes.withArgument(place + "/").forEach(Signals.KILL::to);
+        Processes.withArgument(place + "/").forEach(TestSignal.KILL::to);
         for (int node = 1; node <= 3; node++) {
             Processes.killInstance(data(node));
         }

@@ -69,7 +69,7 @@ class SetupTest {
                                 .replaceFirst("(authentication:\\s+password:) .*", "$1 new api"));
         Processes.withArgument(nodes.file(1).toString()).stream()
                 .filter(pid -> Processes.title(pid).contains("io.tamada.cli.Main"))
-                .forEach(Signals.HUP::to);
+                .forEach(TestSignal.HUP::to);
         // The command logs in with the new password, so it succeeds once the agent has reloaded.
         nodes.await("tamada reload -c db1.yml main --force");
 

@@ -41,7 +41,7 @@ class SlowShutdownTest {
                 "cd %s; while test -e hang; do sleep 0.2; done; cp $OLDPWD/%%p %%f"
                         .formatted(archive);
         cluster =
-                CLUSTERS.whole(
+                CLUSTERS.healthy(
                         ClusterPlan.threeNodes()
                                 .withTimes(10, 1, 4)
                                 .withParameter("wal_level", "logical")
@@ -57,13 +57,13 @@ class SlowShutdownTest {
         long receiver =
                 Processes.withTitle(
                         cluster.others(primary).getLast().dataDirectory(), "walreceiver");
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         streamWithoutConfirming("backup_tool", false);
         streamWithoutConfirming("change_capture", true);
         String segment = hangTheArchive();
         ledger.awaitAnyWriteAfter(System.nanoTime(), TIMEOUT);
 
-        Signals.STOP.to(receiver);
+        TestSignal.STOP.to(receiver);
         long requested = System.nanoTime();
         try {
             String body =
@@ -73,7 +73,7 @@ class SlowShutdownTest {
                     .startsWith("Successfully switched over");
             ledger.awaitWriteAfter(candidate.name(), requested, primary.name(), TIMEOUT);
         } finally {
-            Signals.CONT.to(receiver);
+            TestSignal.CONT.to(receiver);
         }
 
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT)).isSameAs(candidate);
@@ -112,7 +112,7 @@ class SlowShutdownTest {
         streamWithoutConfirming("backup_tool", false);
         String segment = hangTheArchive();
 
-        primary.agent().signal(Signals.TERM);
+        primary.agent().signal(TestSignal.TERM);
         cluster.awaitPrimaryOtherThan(primary, TIMEOUT);
 
         releaseTheArchiveAndAwait(segment);

@@ -38,7 +38,7 @@ public final class Sql {
     }
 
     /// With no more patience and no less than a client has that was told of no timeout.
-    public static Connection connectPatiently(int port) throws SQLException {
+    public static Connection connectWithoutTimeout(int port) throws SQLException {
         return connect(port, 0);
     }
 

@@ -63,7 +63,8 @@ final class Standalone {
 
     static void run(TestNode node, String program, String... arguments) {
         List<String> line =
-                new java.util.ArrayList<>(List.of(Programs.POSTGRES.resolve(program).toString()));
+                new java.util.ArrayList<>(
+                        List.of(TestBinaries.POSTGRES.resolve(program).toString()));
         line.addAll(List.of(arguments));
         Launched.run(Launched.As.POSTGRES, node.directory(), ONE_COMMAND, line);
     }

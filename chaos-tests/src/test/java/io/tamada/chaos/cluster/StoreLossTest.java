@@ -25,7 +25,7 @@ class StoreLossTest {
     void aPrimaryWithoutEtcdStopsAcknowledgingBeforeItsLeaseRunsOut() {
         TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes()).start();
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
         Duration ttl = Duration.ofSeconds(cluster.plan().ttlSeconds());
 
@@ -43,7 +43,7 @@ class StoreLossTest {
         System.out.printf("etcd back to writable: %.2f s; %s%n", (back - returned) / 1e9, report);
         long lastBefore =
                 report.acknowledged().stream()
-                        .mapToLong(Ledger.Acknowledged::ackedNanos)
+                        .mapToLong(WriteLedger.Acknowledged::ackedNanos)
                         .filter(at -> at < returned)
                         .max()
                         .orElseThrow();
@@ -63,7 +63,7 @@ class StoreLossTest {
         TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes()).start();
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);
         TestNode standby = cluster.others(primary).getFirst();
-        Rest.Answer changed =
+        Rest.RestResponse changed =
                 Rest.command(
                         primary.restPort(),
                         "PATCH",
@@ -138,28 +138,28 @@ class StoreLossTest {
     @Test
     @Thorough
     void aStoppedEtcdEndpointOutOfThreeCostsNoLeader() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes().withEtcdMembers(3));
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes().withEtcdMembers(3));
         stopEndpoint(cluster, 0);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "tamada.faults", matches = "true")
     void itDoesNotMatterWhichEndpointStops() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes().withEtcdMembers(3));
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes().withEtcdMembers(3));
         stopEndpoint(cluster, 1);
         stopEndpoint(cluster, 2);
     }
 
     private static void stopEndpoint(TestCluster cluster, int index) {
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
-        cluster.etcd().signal(index, Signals.STOP);
+        cluster.etcd().signal(index, TestSignal.STOP);
         try {
             Await.pause(Duration.ofSeconds(cluster.plan().ttlSeconds() * 2L));
         } finally {
-            cluster.etcd().signal(index, Signals.CONT);
+            cluster.etcd().signal(index, TestSignal.CONT);
         }
 
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(primary);

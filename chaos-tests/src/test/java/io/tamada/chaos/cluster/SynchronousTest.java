@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.chaos.Thorough;
-import io.tamada.dcs.DeadLeader;
+import io.tamada.dcs.DeadLeaderRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ class SynchronousTest {
     /// The cluster of all tests, with this mode, settled.
     private static TestCluster cluster(String mode, boolean strict) {
         TestCluster cluster =
-                CLUSTERS.whole(ClusterPlan.threeNodes().withDcs("synchronous_mode", "'on'"));
+                CLUSTERS.healthy(ClusterPlan.threeNodes().withDcs("synchronous_mode", "'on'"));
         try {
             String key = cluster.key("config");
             ObjectNode config = (ObjectNode) JSON.readTree(cluster.etcd().value(key));
@@ -144,7 +144,7 @@ class SynchronousTest {
         TestNode old = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         awaitListed(cluster, old, 1);
         awaitEarlyRelease(old, true);
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
 
         old.killAgent();
@@ -152,8 +152,8 @@ class SynchronousTest {
 
         TestNode next = cluster.awaitPrimaryOtherThan(old, BACK);
         assertThat(ledger.end().missingOn(next)).isEmpty();
-        assertThat(old.agent().output()).contains(DeadLeader.GUARD_RELEASED);
-        assertThat(cluster.tamada("why")).contains(DeadLeader.GUARD_RELEASED);
+        assertThat(old.agent().output()).contains(DeadLeaderRelease.GUARD_RELEASED);
+        assertThat(cluster.tamada("why")).contains(DeadLeaderRelease.GUARD_RELEASED);
         old.start();
     }
 
@@ -201,7 +201,7 @@ class SynchronousTest {
     }
 
     private static TestNode killUnderLoad(TestCluster cluster, TestNode old) {
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, old));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, old));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
         Await.pause(Duration.ofSeconds(1));
         long killed = System.nanoTime();
@@ -245,7 +245,7 @@ class SynchronousTest {
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         awaitListed(cluster, primary, 1);
         TestNode lost = cluster.node(listed(cluster).getFirst());
-        Ledger ledger = CLUSTERS.closing(Ledger.begin(cluster, primary));
+        WriteLedger ledger = CLUSTERS.closing(WriteLedger.begin(cluster, primary));
         ledger.awaitAnyWriteAfter(System.nanoTime(), BACK);
         long killed = System.nanoTime();
         lost.killHard();
@@ -279,8 +279,8 @@ class SynchronousTest {
                         + " GRANT ALL ON waiting TO web");
         List<TestNode> standbys = cluster.others(primary);
         for (TestNode standby : standbys) {
-            standby.agent().signal(Signals.STOP);
-            Processes.ofInstance(standby.dataDirectory()).forEach(Signals.STOP::to);
+            standby.agent().signal(TestSignal.STOP);
+            Processes.ofInstance(standby.dataDirectory()).forEach(TestSignal.STOP::to);
         }
         try (Connection session = web(primary);
                 Statement insert = session.createStatement()) {
@@ -306,8 +306,8 @@ class SynchronousTest {
         assertThat(primary.rest("/cluster").body()).contains("C1070");
 
         for (TestNode standby : standbys) {
-            Processes.ofInstance(standby.dataDirectory()).forEach(Signals.CONT::to);
-            standby.agent().signal(Signals.CONT);
+            Processes.ofInstance(standby.dataDirectory()).forEach(TestSignal.CONT::to);
+            standby.agent().signal(TestSignal.CONT);
         }
         Await.until(
                 "clients are let in",

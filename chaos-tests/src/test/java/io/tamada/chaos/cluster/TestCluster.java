@@ -115,21 +115,21 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @param members nodes of which the cluster shall then consist.
     /// @return the primary.
-    public TestNode awaitOnePrimaryAndStreaming(int members, Duration within) {
+    public TestNode awaitOnePrimaryAndStreaming(int members, Duration timeout) {
         return Await.value(
                 "one primary and " + (members - 1) + " streaming standbys",
-                within,
-                () -> lookForWholeness(members));
+                timeout,
+                () -> checkHealthy(members));
     }
 
     /// Waits until so many standbys are known to have every commit: before that nobody may take
     /// over in a synchronous mode.
     ///
     /// @param role `sync` or `quorum`, as the path is called.
-    public void awaitSynchronousStandbys(String role, int standbys, Duration within) {
+    public void awaitSynchronousStandbys(String role, int standbys, Duration timeout) {
         Await.until(
                 standbys + " standbys that answer /" + role,
-                within,
+                timeout,
                 () -> answering(role) >= standbys,
                 () -> answering(role) + " do");
     }
@@ -138,12 +138,12 @@ public final class TestCluster implements AutoCloseable {
         return nodes.stream().filter(node -> node.rest("/" + role).status() == 200).count();
     }
 
-    private Await.Seen<TestNode> lookForWholeness(int members) {
+    private Await.Seen<TestNode> checkHealthy(int members) {
         List<TestNode> primaries = new ArrayList<>();
         int replicas = 0;
         StringBuilder found = new StringBuilder();
         for (TestNode node : nodes) {
-            Rest.Answer primary = node.rest("/primary");
+            Rest.RestResponse primary = node.rest("/primary");
             int replica = primary.status() == 0 ? 0 : node.rest("/replica").status();
             if (primary.status() == 200) {
                 primaries.add(node);
@@ -179,10 +179,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// The node that answers 200 to `/primary`, other than `not`.
-    public TestNode awaitPrimaryOtherThan(TestNode not, Duration within) {
+    public TestNode awaitPrimaryOtherThan(TestNode not, Duration timeout) {
         return Await.value(
                 "a primary other than " + not,
-                within,
+                timeout,
                 () -> {
                     StringBuilder found = new StringBuilder();
                     for (TestNode node : nodes) {
@@ -197,7 +197,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Hands the lead to whoever fits best.
-    public Rest.Answer switchOver(TestNode leader) {
+    public Rest.RestResponse switchOver(TestNode leader) {
         return Rest.command(
                 leader.restPort(),
                 "POST",
@@ -266,7 +266,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// The same, with text for its standard input and one more variable, `NAME=VALUE`.
-    public String tamadaTold(String text, String variable, String command, String... arguments) {
+    public String tamadaWithInput(
+            String text, String variable, String command, String... arguments) {
         return operator(
                 List.of(
                         "sh",
@@ -316,7 +317,7 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @return what to print.
     public String keepLogs(Path target) {
-        StringBuilder story = new StringBuilder("logs are kept in " + target + "\n");
+        StringBuilder summary = new StringBuilder("logs are kept in " + target + "\n");
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.filter(TestCluster::isLog).toList()) {
                 Path copy = target.resolve(directory.relativize(path).toString());
@@ -324,16 +325,16 @@ public final class TestCluster implements AutoCloseable {
                 Files.copy(path, copy, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException | UncheckedIOException e) {
-            story.append("not all of them: ").append(e).append('\n');
+            summary.append("not all of them: ").append(e).append('\n');
         }
         for (TestNode node : nodes) {
             Path log = node.directory().resolve("agent.log");
             if (Files.exists(log)) {
-                story.append("---- ").append(node).append(", its last lines\n");
-                story.append(node.agentTail(25)).append('\n');
+                summary.append("---- ").append(node).append(", its last lines\n");
+                summary.append(node.agentTail(25)).append('\n');
             }
         }
-        return story.toString();
+        return summary.toString();
     }
 
     private static boolean isLog(Path path) {

@@ -133,10 +133,10 @@ public final class TestEtcd {
     ///
     /// @return its index, from 0.
     public int leader() {
-        return Await.value("a leader of etcd", UNTIL_HEALTHY, this::lookForLeader);
+        return Await.value("a leader of etcd", UNTIL_HEALTHY, this::findLeader);
     }
 
-    private Await.Seen<Integer> lookForLeader() {
+    private Await.Seen<Integer> findLeader() {
         for (int index = 0; index < members.size(); index++) {
             List<String> line =
                     List.of(
@@ -169,7 +169,7 @@ public final class TestEtcd {
     }
 
     /// @param index from 0.
-    public void signal(int index, Signals signal) {
+    public void signal(int index, TestSignal signal) {
         processes.get(index).signal(signal);
     }
 

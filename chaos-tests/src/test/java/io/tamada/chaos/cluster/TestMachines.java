@@ -125,7 +125,7 @@ final class TestMachines implements AutoCloseable {
     /// Kills every process of a machine, the agent first, which would restart the others.
     void powerOff(int node) {
         agent(node).kill();
-        Processes.withArgument(home(node) + "/").forEach(Signals.KILL::to);
+        Processes.withArgument(home(node) + "/").forEach(TestSignal.KILL::to);
         Processes.killInstance(home(node).resolve("data"));
     }
 

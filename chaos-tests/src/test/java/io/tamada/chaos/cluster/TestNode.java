@@ -39,7 +39,7 @@ public final class TestNode {
     }
 
     void configure(ClusterPlan plan, String scope, TestEtcd etcd) {
-        writeConfig(NodeConfig.render(this, plan, scope, etcd));
+        writeConfig(TestNodeConfig.render(this, plan, scope, etcd));
     }
 
     private void writeConfig(String text) {
@@ -96,9 +96,9 @@ public final class TestNode {
     public long killHard() {
         var processes = new ArrayList<>(Processes.ofInstance(dataDirectory()));
         processes.addAll(poolers());
-        agent().signal(Signals.KILL);
+        agent().signal(TestSignal.KILL);
         Processes.killGuard(dataDirectory());
-        processes.forEach(Signals.KILL::to);
+        processes.forEach(TestSignal.KILL::to);
         long signalled = System.nanoTime();
         Processes.killInstance(dataDirectory());
         agent().kill();
@@ -110,17 +110,17 @@ public final class TestNode {
     }
 
     public void killPostmaster() {
-        Signals.KILL.to(Processes.postmaster(dataDirectory()));
+        TestSignal.KILL.to(Processes.postmaster(dataDirectory()));
     }
 
     /// Waits for another postmaster than `old`. A write sent after it is of the new server: the
     /// old one's backends may outlive it by a moment.
     ///
     /// @return when it was seen, on [System#nanoTime()].
-    public long awaitPostmasterOtherThan(long old, Duration within) {
+    public long awaitPostmasterOtherThan(long old, Duration timeout) {
         Await.until(
                 "another postmaster of " + name,
-                within,
+                timeout,
                 () -> {
                     long pid = Processes.postmaster(dataDirectory());
                     return pid != 0 && pid != old;
@@ -132,9 +132,9 @@ public final class TestNode {
     /// SIGTERM, and its end awaited.
     ///
     /// @return the exit code.
-    public int stop(Duration within) {
-        agent().signal(Signals.TERM);
-        return agent().exitWithin(within);
+    public int stop(Duration timeout) {
+        agent().signal(TestSignal.TERM);
+        return agent().exitWithin(timeout);
     }
 
     public boolean isStarted() {
@@ -157,7 +157,7 @@ public final class TestNode {
     void destroy() {
         group.thaw();
         if (agent != null) {
-            agent.signal(Signals.KILL);
+            agent.signal(TestSignal.KILL);
         }
         Processes.killInstance(dataDirectory());
         if (agent != null) {
@@ -169,15 +169,15 @@ public final class TestNode {
                 "the end of the poolers",
                 Duration.ofSeconds(10),
                 () -> {
-                    poolers().forEach(Signals.KILL::to);
+                    poolers().forEach(TestSignal.KILL::to);
                     return poolers().isEmpty();
                 },
                 () -> poolers().toString());
         group.close();
     }
 
-    public Rest.Answer rest(String path) {
-        return Rest.ask(restPort, path);
+    public Rest.RestResponse rest(String path) {
+        return Rest.query(restPort, path);
     }
 
     public String name() {
@@ -217,8 +217,9 @@ public final class TestNode {
 
     /// Another version of PostgreSQL; for a node that was never started.
     void placeProgramsIn(Path directory) {
-        if (!directory.equals(Programs.POSTGRES)) {
-            editConfig(text -> text.replace(Programs.POSTGRES.toString(), directory.toString()));
+        if (!directory.equals(TestBinaries.POSTGRES)) {
+            editConfig(
+                    text -> text.replace(TestBinaries.POSTGRES.toString(), directory.toString()));
         }
     }
 

@@ -56,8 +56,8 @@ final class TestPrometheus implements AutoCloseable {
         Await.until(
                 "data of " + query,
                 Duration.ofSeconds(60),
-                () -> !Rest.ask(port, path).json().at("/data/result").isEmpty(),
-                () -> Rest.ask(port, "/api/v1/alerts").body());
+                () -> !Rest.query(port, path).json().at("/data/result").isEmpty(),
+                () -> Rest.query(port, "/api/v1/alerts").body());
     }
 
     @Override

@@ -67,7 +67,7 @@ public final class TestProxy {
         ProxySettings settings =
                 ProxySettings.defaults()
                         .withListen(
-                                new ProxySettings.Listen(
+                                new ProxySettings.ProxyListen(
                                         "127.0.0.1", writePort, Ports.free(), statisticsPort))
                         .withPooledPort(pooledPort)
                         .withRuntimeSocket(directory.resolve("haproxy.sock"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
-    private static final String BIN = Programs.POSTGRES + "/";
+    private static final String BIN = TestBinaries.POSTGRES + "/";
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
@@ -58,7 +58,7 @@ class UpgradeTest {
             Launched.giveToPostgres(upgraded.resolve(file));
         }
         String scope = cluster.scope();
-        cluster.tamadaTold(scope + "\nYes I am aware\n", "NO=MORE", "remove", scope);
+        cluster.tamadaWithInput(scope + "\nYes I am aware\n", "NO=MORE", "remove", scope);
 
         leader.placeDataIn(upgraded);
         leader.start();

@@ -33,8 +33,10 @@ class VersionsTest {
     void aClusterIsMadeWritesMovesLosesItsLeaderAndGetsItBack(int major) throws Exception {
         String chosen = System.getProperty("tamada.versions", "");
         assumeTrue(chosen.equals("true") || List.of(chosen.split(",", -1)).contains("" + major));
-        Path programs = programs(major);
-        assumeTrue(Programs.isServer(programs), "PostgreSQL " + major + " is not to be had here");
+        Path binDirectory = programs(major);
+        assumeTrue(
+                TestBinaries.isServer(binDirectory),
+                "PostgreSQL " + major + " is not to be had here");
         boolean keepsSlots = major >= FAILOVER_SLOTS;
         ClusterPlan plan =
                 ClusterPlan.threeNodes()
@@ -45,7 +47,7 @@ class VersionsTest {
                 CLUSTERS.planned(
                         keepsSlots ? plan.withParameter("sync_replication_slots", "'on'") : plan);
         for (TestNode node : cluster.nodes()) {
-            node.placeProgramsIn(programs);
+            node.placeProgramsIn(binDirectory);
         }
         cluster.start();
         TestNode first = settled(cluster);
@@ -76,7 +78,7 @@ class VersionsTest {
         shown.add("switchover");
 
         // Of no use to anybody else: what carries it away is stopped.
-        Signals.STOP.to(Processes.withTitle(second.dataDirectory(), "walsender"));
+        TestSignal.STOP.to(Processes.withTitle(second.dataDirectory(), "walsender"));
         Sql.execute(
                 second.postgresPort(),
                 "SET synchronous_commit = local; INSERT INTO kept VALUES (2)");
@@ -102,9 +104,9 @@ class VersionsTest {
         }
         System.out.printf(
                 "| %s | %s | %s | %s |%n",
-                Programs.version(programs + "/postgres", "--version"),
-                Programs.version("/usr/bin/etcd", "--version"),
-                Programs.version("/usr/sbin/haproxy", "-v"),
+                TestBinaries.version(binDirectory + "/postgres", "--version"),
+                TestBinaries.version("/usr/bin/etcd", "--version"),
+                TestBinaries.version("/usr/sbin/haproxy", "-v"),
                 String.join(", ", shown));
     }
 
@@ -148,8 +150,8 @@ class VersionsTest {
 
     /// Those that are installed, or else those of conda-forge, which stay for the next time.
     private static Path programs(int major) {
-        Path installed = Programs.installed(major);
-        if (Programs.isServer(installed)) {
+        Path installed = TestBinaries.installed(major);
+        if (TestBinaries.isServer(installed)) {
             return installed;
         }
         Path fetched = AgentProgram.launcher().resolveSibling(".build/versions/" + major);

@@ -22,7 +22,7 @@ class WhyTest {
     @Test
     @Thorough
     void survivorsTellWhatHasHappenedAndADeadNodeTellsItFromItsDisk() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode dead = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         assertThat(cluster.tamada("events", dead.name(), "-f", "tsv"))
                 .contains("\tagent\t", "\tL610\tleading")
@@ -76,7 +76,7 @@ class WhyTest {
 
     @Test
     void aLeaderThatHandsOverLeavesItsReason() {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode former = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode next = cluster.others(former).getFirst();
         cluster.tamada("switchover", "--candidate", next.name(), "--force");
@@ -98,7 +98,7 @@ class WhyTest {
     @Test
     @Thorough
     void theDoctorFindsNothingOnAHealthyClusterAndNamesWhatIsBroken() throws Exception {
-        TestCluster cluster = CLUSTERS.whole(ClusterPlan.threeNodes());
+        TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
 

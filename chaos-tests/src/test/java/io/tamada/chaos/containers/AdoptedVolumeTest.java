@@ -15,7 +15,7 @@ import org.testcontainers.containers.Container.ExecResult;
 @EnabledIfSystemProperty(named = "tamada.containers", matches = "true")
 class AdoptedVolumeTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @Test
     void aStandaloneVolumeIsTheFirstNodeAndOthersJoinIt() throws Exception {
@@ -23,10 +23,10 @@ class AdoptedVolumeTest {
         makeServer(volume);
         try (Fleet fleet = new Fleet()) {
             fleet.with("MIN_NODES", "1").start(1, volume);
-            try (SteadyWriter writer = SteadyWriter.begin(fleet::addresses, PATIENCE)) {
+            try (SteadyWriter writer = SteadyWriter.begin(fleet::addresses, TIMEOUT)) {
                 fleet.with("MIN_NODES", "3").start(2);
                 fleet.start(3);
-                fleet.awaitWhole(3, 3, PATIENCE);
+                fleet.awaitHealthy(3, 3, TIMEOUT);
                 assertThat(writer.end()).isEmpty();
             }
             for (int node = 1; node <= 3; node++) {
@@ -58,7 +58,7 @@ class AdoptedVolumeTest {
                 Launched.run(
                         Launched.As.CALLER,
                         Path.of("/"),
-                        PATIENCE,
+                        TIMEOUT,
                         List.of(
                                 "docker",
                                 "run",

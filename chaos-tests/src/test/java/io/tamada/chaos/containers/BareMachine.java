@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// unless it is made of another image.
 final class BareMachine implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final String name;
 
@@ -53,7 +53,7 @@ final class BareMachine implements AutoCloseable {
         Launched.run(
                 Launched.As.CALLER,
                 Path.of("/"),
-                PATIENCE.multipliedBy(2),
+                TIMEOUT.multipliedBy(2),
                 List.of(
                         "sh",
                         "-c",
@@ -106,12 +106,12 @@ final class BareMachine implements AutoCloseable {
         String _ =
                 Await.value(
                         pattern + " from " + command,
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
-                            String said = peek(command);
-                            return wanted.matcher(said).find()
-                                    ? new Await.Seen.Yes<>(said)
-                                    : new Await.Seen.NotYet<>(said + log());
+                            String reported = peek(command);
+                            return wanted.matcher(reported).find()
+                                    ? new Await.Seen.Yes<>(reported)
+                                    : new Await.Seen.NotYet<>(reported + log());
                         });
     }
 
@@ -166,7 +166,7 @@ final class BareMachine implements AutoCloseable {
         Duration _ =
                 Await.until(
                         pattern,
-                        PATIENCE,
+                        TIMEOUT,
                         () -> wanted.matcher(docker("logs", name)).find(),
                         () -> docker("logs", "--tail", "30", name));
     }
@@ -180,7 +180,7 @@ final class BareMachine implements AutoCloseable {
         return Launched.run(
                 Launched.As.CALLER,
                 Path.of("/"),
-                PATIENCE,
+                TIMEOUT,
                 Stream.concat(Stream.of("docker"), Stream.of(arguments)).toList());
     }
 }

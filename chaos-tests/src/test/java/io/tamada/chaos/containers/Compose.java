@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// One of the compose files, as a person uses it.
 final class Compose implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path directory =
             Objects.requireNonNull(AgentProgram.launcher().getParent()).resolve("compose");
@@ -54,7 +54,7 @@ final class Compose implements AutoCloseable {
                                 "-f",
                                 file));
         line.addAll(List.of(arguments));
-        return Launched.run(Launched.As.CALLER, directory, PATIENCE, line);
+        return Launched.run(Launched.As.CALLER, directory, TIMEOUT, line);
     }
 
     String inside(String service, String... command) {
@@ -81,7 +81,7 @@ final class Compose implements AutoCloseable {
         Duration _ =
                 Await.until(
                         "a primary behind the proxy",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> Sql.peek(writes, "SELECT pg_is_in_recovery()").equals("f"),
                         () -> Sql.peek(writes, "SELECT 1") + logs());
     }
@@ -91,7 +91,7 @@ final class Compose implements AutoCloseable {
         Duration _ =
                 Await.until(
                         count + " members that stream, but for the leader",
-                        PATIENCE,
+                        TIMEOUT,
                         () ->
                                 peek(() -> inside(service, "tamada", "list", "-f", "tsv"))
                                                 .lines()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "tamada.containers", matches = "true")
 class ComposeTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void threeNodesBecomeAClusterThatGrowsShrinksAndOutlivesItsContainers() throws Exception {
@@ -61,7 +61,7 @@ class ComposeTest {
         return Launched.run(
                         Launched.As.CALLER,
                         Path.of("/"),
-                        PATIENCE,
+                        TIMEOUT,
                         List.of("docker", "volume", "ls", "--quiet"))
                 .lines()
                 .sorted()

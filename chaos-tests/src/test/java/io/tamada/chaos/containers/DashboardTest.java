@@ -14,13 +14,13 @@ class DashboardTest {
 
     @Test
     void anOperatorSeesAndSteersTheDemo() {
-        String said =
+        String reported =
                 Launched.run(
                         Launched.As.CALLER,
                         AgentProgram.launcher().resolveSibling("dashboard"),
                         Duration.ofMinutes(8),
                         List.of("sh", "-c", "./build --verify && npm run --silent browse"));
-        System.out.print(said);
-        assertThat(said).contains("the dashboard works");
+        System.out.print(reported);
+        assertThat(reported).contains("the dashboard works");
     }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.cli.locationapi.LocationApi;
-import io.tamada.cli.locationapi.WrongAnswer;
+import io.tamada.cli.locationapi.ResponseFault;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -75,8 +75,8 @@ final class Fleet implements AutoCloseable {
                 .toList();
     }
 
-    void tell(WrongAnswer lie) {
-        locations.tell(lie);
+    void setFault(ResponseFault lie) {
+        locations.setFault(lie);
     }
 
     NodeContainer node(int number) {
@@ -111,7 +111,7 @@ final class Fleet implements AutoCloseable {
     /// What some node that answers says of the cluster.
     JsonNode cluster() {
         for (NodeContainer node : nodes.values()) {
-            JsonNode answer = node.ask("/cluster").json();
+            JsonNode answer = node.query("/cluster").json();
             if (answer.has("members")) {
                 return answer;
             }
@@ -132,10 +132,10 @@ final class Fleet implements AutoCloseable {
     }
 
     /// Waits for so many nodes, one of them leading, the others streaming, and so many votes.
-    Duration awaitWhole(int members, int voters, Duration within) {
+    Duration awaitHealthy(int members, int voters, Duration timeout) {
         return Await.until(
                 members + " members, one leading and the others streaming, " + voters + " voters",
-                within,
+                timeout,
                 () -> {
                     JsonNode cluster = cluster();
                     JsonNode all = cluster.path("members");
@@ -150,18 +150,18 @@ final class Fleet implements AutoCloseable {
     }
 
     /// Waits until this node streams, has a vote in etcd, and is known where it is.
-    Duration awaitVoter(int number, Duration within) {
+    Duration awaitVoter(int number, Duration timeout) {
         NodeContainer node = node(number);
         return Await.until(
                 node.name() + " to stream and to vote",
-                within,
+                timeout,
                 () -> {
                     String id = node.id();
                     for (JsonNode known : cluster().path("membership").path("nodes")) {
                         if (known.path("id").asText().equals(id)) {
                             return known.path("etcd").asText().equals("voter")
                                     && known.path("host").asText().equals(node.name())
-                                    && node.ask("/replica").status() == 200;
+                                    && node.query("/replica").status() == 200;
                         }
                     }
                     return false;
@@ -172,7 +172,7 @@ final class Fleet implements AutoCloseable {
     /// The number of the node that leads.
     int leader() {
         for (Map.Entry<Integer, NodeContainer> node : nodes.entrySet()) {
-            if (node.getValue().ask("/primary").status() == 200) {
+            if (node.getValue().query("/primary").status() == 200) {
                 return node.getKey();
             }
         }

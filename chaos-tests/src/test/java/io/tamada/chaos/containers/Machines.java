@@ -34,12 +34,12 @@ final class Machines implements AfterEachCallback {
     /// @return the line that `tamada setup` prints for the next node.
     static String setUp(BareMachine machine, String line) {
         long began = System.nanoTime();
-        String said = machine.peek(line);
+        String reported = machine.peek(line);
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         System.out.printf("tamada setup: %.1f s%n", took.toMillis() / 1e3);
-        assertThat(said).as(machine::log).containsPattern("(leads|streams) after");
+        assertThat(reported).as(machine::log).containsPattern("(leads|streams) after");
         assertThat(took).isLessThan(Duration.ofSeconds(60));
-        return said.lines().toList().getLast();
+        return reported.lines().toList().getLast();
     }
 
     /// Does something while one session writes; the first error would end it.

@@ -111,9 +111,9 @@ class MovingInTest {
                 Machines.TWO_STREAM);
     }
 
-    private static void typeWhatFollows(String heading, BareMachine machine, String said) {
-        assertThat(said).contains(heading);
-        said.substring(said.indexOf(heading))
+    private static void typeWhatFollows(String heading, BareMachine machine, String reported) {
+        assertThat(reported).contains(heading);
+        reported.substring(reported.indexOf(heading))
                 .lines()
                 .skip(1)
                 .takeWhile(line -> !line.isBlank())

@@ -82,9 +82,9 @@ final class NodeContainer implements AutoCloseable {
         }
     }
 
-    Rest.Answer ask(String path) {
+    Rest.RestResponse query(String path) {
         String address = address();
-        return address.isEmpty() ? new Rest.Answer(0, "") : Rest.ask(address, API, path);
+        return address.isEmpty() ? new Rest.RestResponse(0, "") : Rest.query(address, API, path);
     }
 
     /// As if its machine had lost power.
@@ -93,10 +93,10 @@ final class NodeContainer implements AutoCloseable {
     }
 
     /// An ordinary stop.
-    void stop(Duration within) {
+    void stop(Duration timeout) {
         try {
             docker.stopContainerCmd(container.getContainerId())
-                    .withTimeout((int) within.toSeconds())
+                    .withTimeout((int) timeout.toSeconds())
                     .exec();
         } catch (NotModifiedException stopped) {
             // It had ended by itself.

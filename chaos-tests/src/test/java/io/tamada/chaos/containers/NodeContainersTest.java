@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
-import io.tamada.cli.locationapi.WrongAnswer;
+import io.tamada.cli.locationapi.ResponseFault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ class NodeContainersTest {
             fleet.start(node);
         }
         writer = SteadyWriter.begin(fleet::addresses, FROM_NOTHING);
-        fleet.awaitWhole(3, 3, FROM_NOTHING);
+        fleet.awaitHealthy(3, 3, FROM_NOTHING);
         writer.forgetGaps();
     }
 
@@ -60,7 +60,7 @@ class NodeContainersTest {
     void threeBecomeFiveAndThreeAgain() {
         fleet.start(4);
         fleet.start(5);
-        Duration grown = fleet.awaitWhole(5, 5, FOLLOWED);
+        Duration grown = fleet.awaitHealthy(5, 5, FOLLOWED);
 
         ExecResult left = fleet.node(5).run("tamada", "leave");
         assertThat(left.getExitCode()).as(left.getStdout() + left.getStderr()).isZero();
@@ -68,7 +68,7 @@ class NodeContainersTest {
         ExecResult second = fleet.node(4).run("tamada", "leave");
         assertThat(second.getExitCode()).as(second.getStdout() + second.getStderr()).isZero();
         fleet.remove(4);
-        Duration shrunk = fleet.awaitWhole(3, 3, FOLLOWED);
+        Duration shrunk = fleet.awaitHealthy(3, 3, FOLLOWED);
         System.out.printf("to five in %s, then to three in %s%n", grown, shrunk);
         assertThat(writer.longestGap()).isLessThan(Duration.ofSeconds(10));
     }
@@ -76,16 +76,16 @@ class NodeContainersTest {
     @Test
     void noLieOfTheLocationApiChangesAnything() {
         JsonNode before = fleet.cluster().path("membership").path("nodes");
-        for (WrongAnswer lie : WrongAnswer.values()) {
-            if (lie != WrongAnswer.NONE) {
-                fleet.tell(lie);
+        for (ResponseFault lie : ResponseFault.values()) {
+            if (lie != ResponseFault.NONE) {
+                fleet.setFault(lie);
                 Await.pause(LIE_LASTS);
                 assertThat(fleet.voters()).as("voters while the list is " + lie).isEqualTo(3);
             }
         }
-        fleet.tell(WrongAnswer.NONE);
+        fleet.setFault(ResponseFault.NONE);
         assertThat(fleet.cluster().path("membership").path("nodes")).isEqualTo(before);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
         assertThat(writer.longestGap()).isLessThan(Duration.ofSeconds(1));
     }
 
@@ -100,7 +100,7 @@ class NodeContainersTest {
         }
         Duration back = writer.awaitWrite(FOLLOWED, fleet::tails);
         System.out.printf("%s became %s, writable after %s%n", before, fleet.addresses(), back);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
     }
 
     @Test
@@ -118,9 +118,9 @@ class NodeContainersTest {
         Await.until(
                 "another agent",
                 FOLLOWED,
-                () -> leader.ask("/primary").status() == 200,
+                () -> leader.query("/primary").status() == 200,
                 () -> leader.tail(20));
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
 
         assertThat(leader.run("sh", "-c", postmaster).getStdout()).isEqualTo(before);
         assertThat(leader.isRunning()).isTrue();
@@ -134,7 +134,7 @@ class NodeContainersTest {
         NodeContainer.removeVolume(volume);
         fleet.start(lost);
         Duration back = fleet.awaitVoter(lost, FOLLOWED);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
         System.out.printf("a node with a new disk votes after %s%n", back);
     }
 
@@ -146,7 +146,7 @@ class NodeContainersTest {
         // Another name as well as another address, as on another machine; the disk goes with it.
         fleet.start(moved + 6, old.volume());
         Duration back = fleet.awaitVoter(moved + 6, FOLLOWED);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
         System.out.printf("a node that has moved votes again after %s%n", back);
         assertThat(fleet.node(moved + 6).id()).isEqualTo(id);
     }
@@ -155,7 +155,7 @@ class NodeContainersTest {
     @Test
     void aNodeThatIsSilentForGoodLosesItsVoteToTheNext() {
         fleet.start(4);
-        fleet.awaitWhole(4, 3, FOLLOWED);
+        fleet.awaitHealthy(4, 3, FOLLOWED);
         int lost = fleet.others(fleet.leader()).getFirst();
         String id = fleet.node(lost).id();
         NodeContainer.removeVolume(fleet.remove(lost).volume());
@@ -185,7 +185,7 @@ class NodeContainersTest {
         assertThat(gone.getExitCode()).as(gone.getStdout() + gone.getStderr()).isZero();
         fleet.node(removed).startAgain();
         fleet.awaitVoter(removed, FOLLOWED);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
         assertThat(fleet.node(removed).id()).isEqualTo(id);
     }
 
@@ -210,7 +210,7 @@ class NodeContainersTest {
                         () -> node.run("etcdctl", "put", "junk", "little").getExitCode() == 0,
                         fleet::tails);
         System.out.printf("a full etcd takes writes again after %s%n", relieved);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
     }
 
     @Test
@@ -225,7 +225,7 @@ class NodeContainersTest {
         Await.until(
                 "the primary to stop without etcd",
                 FOLLOWED,
-                () -> left.ask("/primary").status() != 200,
+                () -> left.query("/primary").status() != 200,
                 () -> left.tail(20));
         ExecResult recovered = left.run("sh", "-c", "yes | tamada recover-etcd");
         assertThat(recovered.getExitCode())
@@ -238,6 +238,6 @@ class NodeContainersTest {
         fleet.start(9, returning);
         fleet.awaitVoter(8, FOLLOWED);
         fleet.awaitVoter(9, FOLLOWED);
-        fleet.awaitWhole(3, 3, FOLLOWED);
+        fleet.awaitHealthy(3, 3, FOLLOWED);
     }
 }

@@ -116,9 +116,9 @@ class PackagesTest {
     }
 
     private void upgrade(BareMachine machine) {
-        String said = machine.install(deb);
-        assertThat(said).as(machine::log).contains("PostgreSQL has run on");
-        System.out.println(said.lines().toList().getLast());
+        String reported = machine.install(deb);
+        assertThat(reported).as(machine::log).contains("PostgreSQL has run on");
+        System.out.println(reported.lines().toList().getLast());
     }
 
     @Test

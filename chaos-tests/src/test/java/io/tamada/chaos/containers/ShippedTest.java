@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 9, unit = TimeUnit.MINUTES)
 class ShippedTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String READY = "200";
 
     @Test
@@ -47,7 +47,7 @@ class ShippedTest {
         Duration safe =
                 Await.until(
                         "a cluster that outlives a death",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             String list = list(compose, first);
                             return list.contains("streaming")
@@ -91,7 +91,7 @@ class ShippedTest {
     private static Duration awaitWrite(Compose compose, int port, String command) {
         return Await.until(
                 "a write through the proxy",
-                PATIENCE,
+                TIMEOUT,
                 () -> isDone(port, command),
                 () -> Sql.peek(port, "SELECT 1") + compose.logs());
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SteadyWriter implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final int PATIENCE_SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
     private final Supplier<List<String>> hosts;
     private final Thread thread;
@@ -37,11 +37,11 @@ final class SteadyWriter implements AutoCloseable {
     }
 
     /// @param hosts asked before each connection.
-    static SteadyWriter begin(Supplier<List<String>> hosts, Duration within) {
+    static SteadyWriter begin(Supplier<List<String>> hosts, Duration timeout) {
         SteadyWriter writer = new SteadyWriter(hosts);
         Await.until(
                 "the writer's table",
-                within,
+                timeout,
                 () -> writer.execute("CREATE TABLE IF NOT EXISTS steady (n bigint)") == null,
                 () -> String.valueOf(writer.execute("SELECT 1")));
         writer.lastNanos = System.nanoTime();
@@ -56,8 +56,8 @@ final class SteadyWriter implements AutoCloseable {
         how.setProperty("targetServerType", "primary");
         how.setProperty("hostRecheckSeconds", "0");
         how.setProperty("connectTimeout", "1");
-        how.setProperty("loginTimeout", Integer.toString(PATIENCE_SECONDS));
-        how.setProperty("socketTimeout", Integer.toString(PATIENCE_SECONDS));
+        how.setProperty("loginTimeout", Integer.toString(TIMEOUT_SECONDS));
+        how.setProperty("socketTimeout", Integer.toString(TIMEOUT_SECONDS));
         how.setProperty("sslmode", "disable");
         how.setProperty("gssEncMode", "disable");
         String all = String.join(",", hosts.get());
@@ -112,11 +112,11 @@ final class SteadyWriter implements AutoCloseable {
     /// Waits for a write that was acknowledged after this call.
     ///
     /// @return how long that took.
-    Duration awaitWrite(Duration within, Supplier<String> found) {
+    Duration awaitWrite(Duration timeout, Supplier<String> found) {
         long asked = System.nanoTime();
         return Await.until(
                 "a write that is acknowledged",
-                within,
+                timeout,
                 () -> lastNanos - asked > 0,
                 () -> acknowledged.size() + " writes so far; " + found.get());
     }
@@ -161,7 +161,7 @@ final class SteadyWriter implements AutoCloseable {
     public void close() {
         ended = true;
         try {
-            thread.join(Duration.ofSeconds(2 * PATIENCE_SECONDS));
+            thread.join(Duration.ofSeconds(2 * TIMEOUT_SECONDS));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

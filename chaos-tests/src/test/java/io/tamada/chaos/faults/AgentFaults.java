@@ -4,8 +4,8 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.NodeGroup;
 import io.tamada.chaos.cluster.Processes;
-import io.tamada.chaos.cluster.Signals;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
 import java.time.Duration;
 
 /// Harm to the primary's processes.
@@ -22,12 +22,12 @@ final class AgentFaults {
     static Fault stop(double ttls) {
         return scene -> {
             Launched agent = scene.primary().agent();
-            agent.signal(Signals.STOP);
+            agent.signal(TestSignal.STOP);
             try {
                 scene.begins();
                 scene.last(ttls);
             } finally {
-                agent.signal(Signals.CONT);
+                agent.signal(TestSignal.CONT);
             }
         };
     }
@@ -60,7 +60,7 @@ final class AgentFaults {
     static Fault withPostmasterStopped(Fault fault) {
         return scene -> {
             long postmaster = Processes.postmaster(scene.primary().dataDirectory());
-            Signals.STOP.to(postmaster);
+            TestSignal.STOP.to(postmaster);
             try {
                 fault.inflict(scene);
             } finally {
@@ -99,7 +99,7 @@ final class AgentFaults {
 
     private static void continueIfThere(TestNode node, long postmaster) {
         if (Processes.ofInstance(node.dataDirectory()).contains(postmaster)) {
-            Signals.CONT.to(postmaster);
+            TestSignal.CONT.to(postmaster);
         }
     }
 
@@ -113,10 +113,10 @@ final class AgentFaults {
 
     /// The agent is asked to shut down while one backend stands still, which no fast stop can
     /// end: it has to be ended otherwise before the lease is given away.
-    static Fault backendStoppedInHandOver() {
+    static Fault backendStoppedInStepDown() {
         return scene -> {
             scene.begins();
-            var _ = scene.primary().stop(Expectation.LONGEST_OUTAGE);
+            var _ = scene.primary().stop(Expectation.MAX_OUTAGE);
             scene.lastUntilSomebodyTookOver();
             var _ = scene.primary().start();
         };
@@ -150,9 +150,9 @@ final class AgentFaults {
     static Fault switchedOver() {
         return scene -> {
             scene.begins();
-            String said = scene.cluster().tamada("switchover", "--force");
-            if (!said.contains("Successfully")) {
-                throw new AssertionError(said);
+            String reported = scene.cluster().tamada("switchover", "--force");
+            if (!reported.contains("Successfully")) {
+                throw new AssertionError(reported);
             }
             scene.lastUntilSomebodyTookOver();
         };

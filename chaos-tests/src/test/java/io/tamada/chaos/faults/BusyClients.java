@@ -1,11 +1,11 @@
 package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.Await;
-import io.tamada.chaos.cluster.Ledger;
 import io.tamada.chaos.cluster.Processes;
-import io.tamada.chaos.cluster.Signals;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
+import io.tamada.chaos.cluster.WriteLedger;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -33,7 +33,7 @@ final class BusyClients implements AutoCloseable {
 
     private static final Duration CYCLE = Duration.ofMillis(200);
     private static final Duration BETWEEN = Duration.ofMillis(100);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final Duration JOIN = Duration.ofSeconds(10);
     private static final int CONNECT_SECONDS = 5;
     private static final int COPY_ROWS = 5;
@@ -49,14 +49,14 @@ final class BusyClients implements AutoCloseable {
             """;
 
     private static final String INSERT =
-            "INSERT INTO ledger VALUES ('%s', %d) RETURNING " + Ledger.TIMELINE;
+            "INSERT INTO ledger VALUES ('%s', %d) RETURNING " + WriteLedger.TIMELINE;
 
     /// The part of one client; an error is the end of it.
     private interface Part {
         void play() throws SQLException;
     }
 
-    private final Ledger ledger;
+    private final WriteLedger ledger;
     private final TestNode primary;
     private final int timeline;
     private final Duration longStatement;
@@ -67,7 +67,8 @@ final class BusyClients implements AutoCloseable {
     private volatile boolean released;
     private volatile long stoppedBackend;
 
-    private BusyClients(Ledger ledger, TestNode primary, int timeline, Duration longStatement) {
+    private BusyClients(
+            WriteLedger ledger, TestNode primary, int timeline, Duration longStatement) {
         this.ledger = ledger;
         this.primary = primary;
         this.timeline = timeline;
@@ -78,12 +79,12 @@ final class BusyClients implements AutoCloseable {
     ///
     /// @param ttl the long statement ends at a random moment around it, counted from the fault.
     static BusyClients begin(
-            Ledger ledger, TestNode primary, Duration ttl, RandomGenerator random) {
+            WriteLedger ledger, TestNode primary, Duration ttl, RandomGenerator random) {
         try {
             Sql.execute(primary.postgresPort(), BURN);
             int timeline =
                     Integer.parseInt(
-                            Sql.column(primary.postgresPort(), "SELECT " + Ledger.TIMELINE)
+                            Sql.column(primary.postgresPort(), "SELECT " + WriteLedger.TIMELINE)
                                     .getFirst());
             Duration longOne =
                     Duration.ofMillis((long) (ttl.toMillis() * random.nextDouble(0.6, 1.5)));
@@ -121,7 +122,7 @@ final class BusyClients implements AutoCloseable {
 
     /// The moment of the fault: one backend is stopped, the long statement begins.
     void faultBegins() {
-        Signals.STOP.to(stoppedBackend);
+        TestSignal.STOP.to(stoppedBackend);
         fault.countDown();
     }
 
@@ -237,7 +238,7 @@ final class BusyClients implements AutoCloseable {
         awaitNewPrimary();
         // A process of that number that is no backend of this node is somebody else's.
         if (Processes.ofInstance(primary.dataDirectory()).contains(stoppedBackend)) {
-            Signals.CONT.to(stoppedBackend);
+            TestSignal.CONT.to(stoppedBackend);
         }
     }
 
@@ -269,7 +270,7 @@ final class BusyClients implements AutoCloseable {
 
     private void awaitNewPrimary() {
         while (!released && !ledger.isBeyond(timeline)) {
-            Await.pause(LOOK_EVERY);
+            Await.pause(POLL_INTERVAL);
         }
     }
 
@@ -291,9 +292,9 @@ final class BusyClients implements AutoCloseable {
         threads.forEach(thread -> join(thread, JOIN));
     }
 
-    private static void join(Thread thread, Duration within) {
+    private static void join(Thread thread, Duration timeout) {
         try {
-            thread.join(within);
+            thread.join(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
-import io.tamada.chaos.cluster.Ledger.Acknowledged;
 import io.tamada.chaos.cluster.LedgerReport;
+import io.tamada.chaos.cluster.WriteLedger.Acknowledged;
 import java.util.List;
 
 /// What one repeat has left for the judge. Instants are of [System#nanoTime()].

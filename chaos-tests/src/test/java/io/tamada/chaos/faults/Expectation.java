@@ -33,15 +33,14 @@ public record Expectation(
     }
 
     /// What nothing that is done to a three-node cluster may cost more than.
-    static final Duration LONGEST_OUTAGE = Duration.ofSeconds(30);
+    static final Duration MAX_OUTAGE = Duration.ofSeconds(30);
 
     /// How long a client that connects anew may wait for a session or an error: the five seconds
     /// that are promised, and one for a machine with more to do than it can.
-    static final Duration LONGEST_WAIT = Duration.ofSeconds(6);
+    static final Duration MAX_WAIT = Duration.ofSeconds(6);
 
     static Expectation of(Leader leader) {
-        return new Expectation(
-                leader, Loss.IN_FLIGHT, Writes.MAY_FAIL, Duration.ZERO, LONGEST_OUTAGE);
+        return new Expectation(leader, Loss.IN_FLIGHT, Writes.MAY_FAIL, Duration.ZERO, MAX_OUTAGE);
     }
 
     Expectation losingNothing() {

@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
-import io.tamada.features.observability.journal.Cause;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.features.observability.journal.IncidentCause;
+import io.tamada.platform.runtime.IsoTimestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -13,62 +13,64 @@ import java.util.stream.Collectors;
 final class Explanation {
 
     /// One of these excludes the others.
-    private static final Set<Cause> RIVALS =
+    private static final Set<IncidentCause> RIVALS =
             EnumSet.of(
-                    Cause.AGENT_KILLED,
-                    Cause.NODE_DIED,
-                    Cause.NODE_STOOD_STILL,
-                    Cause.CUT_OFF,
-                    Cause.ETCD_WENT_BACK,
-                    Cause.SWITCHOVER);
+                    IncidentCause.AGENT_KILLED,
+                    IncidentCause.NODE_DIED,
+                    IncidentCause.NODE_STOOD_STILL,
+                    IncidentCause.CUT_OFF,
+                    IncidentCause.ETCD_WENT_BACK,
+                    IncidentCause.SWITCHOVER);
 
     private Explanation() {}
 
-    private static List<Cause> injected(Row row) {
+    private static List<IncidentCause> injected(Row row) {
         return switch (row.name()) {
             case "agent-stop-half", "agent-stop-one", "agent-stop-two" ->
-                    List.of(Cause.AGENT_STOOD_STILL);
+                    List.of(IncidentCause.AGENT_STOOD_STILL);
             case "agent-kill", "agent-kill-restart", "sync-both-kill" ->
-                    List.of(Cause.AGENT_KILLED);
-            case "postmaster-stop" -> List.of(Cause.POSTMASTER_HANGS);
-            case "backend-stop" -> List.of(Cause.PROCESS_STOPPED);
-            case "node-freeze", "sync-node-freeze" -> List.of(Cause.NODE_STOOD_STILL);
-            case "cut-to-etcd", "cut-from-etcd", "cut-both-ways" -> List.of(Cause.CUT_OFF);
-            case "node-kill", "sync-node-kill", "quorum-node-kill" -> List.of(Cause.NODE_DIED);
-            case "sync-server-kill", "quorum-server-kill" -> List.of(Cause.POSTMASTER_DIED);
-            case "switchover" -> List.of(Cause.SWITCHOVER);
-            case "etcd-minority" -> List.of(Cause.ETCD_MEMBER_DOWN);
-            case "etcd-majority", "failsafe-outage" -> List.of(Cause.ETCD_DOWN);
-            case "etcd-leader-kill" -> List.of(Cause.ETCD_ELECTION, Cause.ETCD_MEMBER_DOWN);
-            case "etcd-slow" -> List.of(Cause.ETCD_SLOW);
-            case "etcd-wiped-soon", "etcd-wiped-late" -> List.of(Cause.ETCD_WENT_BACK);
-            case "disk-full", "disk-full-data", "disk-hang" -> List.of(Cause.STORAGE);
+                    List.of(IncidentCause.AGENT_KILLED);
+            case "postmaster-stop" -> List.of(IncidentCause.POSTMASTER_HANGS);
+            case "backend-stop" -> List.of(IncidentCause.PROCESS_STOPPED);
+            case "node-freeze", "sync-node-freeze" -> List.of(IncidentCause.NODE_STOOD_STILL);
+            case "cut-to-etcd", "cut-from-etcd", "cut-both-ways" -> List.of(IncidentCause.CUT_OFF);
+            case "node-kill", "sync-node-kill", "quorum-node-kill" ->
+                    List.of(IncidentCause.NODE_DIED);
+            case "sync-server-kill", "quorum-server-kill" -> List.of(IncidentCause.POSTMASTER_DIED);
+            case "switchover" -> List.of(IncidentCause.SWITCHOVER);
+            case "etcd-minority" -> List.of(IncidentCause.ETCD_MEMBER_DOWN);
+            case "etcd-majority", "failsafe-outage" -> List.of(IncidentCause.ETCD_DOWN);
+            case "etcd-leader-kill" ->
+                    List.of(IncidentCause.ETCD_ELECTION, IncidentCause.ETCD_MEMBER_DOWN);
+            case "etcd-slow" -> List.of(IncidentCause.ETCD_SLOW);
+            case "etcd-wiped-soon", "etcd-wiped-late" -> List.of(IncidentCause.ETCD_WENT_BACK);
+            case "disk-full", "disk-full-data", "disk-hang" -> List.of(IncidentCause.STORAGE);
             case "rewind-impossible", "rewind-wrong-password" ->
-                    List.of(Cause.NODE_DIED, Cause.OPERATION_FAILED);
-            case "standby-wal-gone" -> List.of(Cause.NODE_DIED, Cause.WAL_GONE);
+                    List.of(IncidentCause.NODE_DIED, IncidentCause.OPERATION_FAILED);
+            case "standby-wal-gone" -> List.of(IncidentCause.NODE_DIED, IncidentCause.WAL_GONE);
             default -> throw new IllegalArgumentException("no cause is expected of " + row.name());
         };
     }
 
     /// @param since what was noticed before belongs to an earlier repeat.
-    static List<String> complaints(Row row, String why, Instant since) {
+    static List<String> errors(Row row, String why, Instant since) {
         String noticed =
                 why.lines()
                         .map(String::strip)
                         .filter(
                                 line ->
                                         line.matches("\\d{4}-.*")
-                                                && line.compareTo(WrittenMoment.utc(since)) > 0)
+                                                && line.compareTo(IsoTimestamp.utc(since)) > 0)
                         .collect(Collectors.joining("\n"));
-        List<String> complaints = new ArrayList<>();
-        for (Cause cause : Cause.values()) {
-            boolean named = noticed.contains(cause.sentence());
+        List<String> errors = new ArrayList<>();
+        for (IncidentCause cause : IncidentCause.values()) {
+            boolean named = noticed.contains(cause.message());
             if (injected(row).contains(cause) ? !named : named && RIVALS.contains(cause)) {
-                complaints.add(
+                errors.add(
                         "why %s %s: %s"
                                 .formatted(named ? "names" : "does not name", cause, noticed));
             }
         }
-        return complaints;
+        return errors;
     }
 }

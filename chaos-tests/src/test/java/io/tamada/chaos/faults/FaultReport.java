@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Programs;
+import io.tamada.chaos.cluster.TestBinaries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -28,8 +28,8 @@ final class FaultReport {
 
     private FaultReport() {}
 
-    static String ofRun(List<Result> results) {
-        List<Result> failed = results.stream().filter(each -> !each.passed()).toList();
+    static String ofRun(List<RepeatResult> results) {
+        List<RepeatResult> failed = results.stream().filter(each -> !each.passed()).toList();
         return "%d repeats, %d failed%n%n%s%n%n%s%s"
                 .formatted(
                         results.size(),
@@ -43,7 +43,7 @@ final class FaultReport {
     }
 
     /// The page with new figures for the rows that were run; without results it stays as it is.
-    static String updated(String page, List<Result> results) {
+    static String updated(String page, List<RepeatResult> results) {
         int begin = page.indexOf(SECTION) + SECTION.length();
         int end = page.indexOf("\n## ", begin);
         String before = page.substring(begin, end);
@@ -81,7 +81,7 @@ final class FaultReport {
         return "Measured on %d processors with %s, %s and Linux %s."
                 .formatted(
                         Runtime.getRuntime().availableProcessors(),
-                        version(Programs.POSTGRES + "/postgres", "--version"),
+                        version(TestBinaries.POSTGRES + "/postgres", "--version"),
                         version("/usr/bin/etcd", "--version").replace(" Version:", ""),
                         version("uname", "-r"));
     }
@@ -95,8 +95,8 @@ final class FaultReport {
     }
 
     /// A line for each row and variant that was run, by its beginning.
-    private static Map<String, String> lines(List<Result> results) {
-        Map<String, List<Result>> repeats =
+    private static Map<String, String> lines(List<RepeatResult> results) {
+        Map<String, List<RepeatResult>> repeats =
                 results.stream()
                         .collect(
                                 Collectors.groupingBy(
@@ -108,7 +108,7 @@ final class FaultReport {
         return lines;
     }
 
-    private static String cells(List<Result> all) {
+    private static String cells(List<RepeatResult> all) {
         return " %s | %d | %d | %s | %s | %d | %d | %s | %s |%n"
                 .formatted(
                         LocalDate.now(ZoneOffset.UTC),
@@ -132,11 +132,11 @@ final class FaultReport {
         return other < 0 ? "" : "%.1f s, %.1f s".formatted(one / 1000.0, other / 1000.0);
     }
 
-    private static long worst(List<Result> all, ToLongFunction<Result> what) {
+    private static long worst(List<RepeatResult> all, ToLongFunction<RepeatResult> what) {
         return all.stream().mapToLong(what).max().orElse(0);
     }
 
-    private static long median(List<Result> all) {
+    private static long median(List<RepeatResult> all) {
         long[] sorted =
                 all.stream().mapToLong(each -> each.judgement().outage()).sorted().toArray();
         return sorted[sorted.length / 2];

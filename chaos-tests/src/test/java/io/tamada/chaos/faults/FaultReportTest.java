@@ -46,8 +46,8 @@ class FaultReportTest {
                 .toList();
     }
 
-    private static Result result(long overlap, String... complaints) {
-        Judgement judgement = new Judgement(overlap, 2, 3, 4, 5, 6, 7, 8, 9, List.of(complaints));
-        return new Result("agent-kill", "plain", 3, 42, judgement, "changed", "load 1");
+    private static RepeatResult result(long overlap, String... errors) {
+        Judgement judgement = new Judgement(overlap, 2, 3, 4, 5, 6, 7, 8, 9, List.of(errors));
+        return new RepeatResult("agent-kill", "plain", 3, 42, judgement, "changed", "load 1");
     }
 }

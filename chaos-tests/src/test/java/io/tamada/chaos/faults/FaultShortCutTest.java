@@ -43,6 +43,6 @@ class FaultShortCutTest {
 
     private static void once(Row row) {
         row.hindrance(tier.machine()).ifPresent(Assumptions::abort);
-        assertThat(tier.run(row, 0).judgement().complaints()).isEmpty();
+        assertThat(tier.run(row, 0).judgement().errors()).isEmpty();
     }
 }

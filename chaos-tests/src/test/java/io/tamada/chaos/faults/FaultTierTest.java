@@ -56,8 +56,8 @@ class FaultTierTest {
                                         System.out.println("skipped " + name + ": " + why);
                                         Assumptions.abort(why);
                                     });
-                    Result result = RESULTS.add(tier.run(row, number));
-                    assertThat(result.judgement().complaints()).isEmpty();
+                    RepeatResult result = RESULTS.add(tier.run(row, number));
+                    assertThat(result.judgement().errors()).isEmpty();
                 });
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class IptablesFaults implements NetworkFaults {
 
     private static final Duration ONE_COMMAND = Duration.ofSeconds(10);
-    private static final int MOST_NODES = 8;
+    private static final int MAX_NODES = 8;
 
     /// 127.77.subnet.node; several runs on one machine do not meet.
     private final int subnet = ThreadLocalRandom.current().nextInt(1, 255);
@@ -43,7 +43,7 @@ final class IptablesFaults implements NetworkFaults {
         IptablesFaults faults = new IptablesFaults();
         try {
             // Whether the kernel and our rights allow it shows only when it is done.
-            faults.drop("--source", faults.address(MOST_NODES), "--source-port", 1);
+            faults.drop("--source", faults.address(MAX_NODES), "--source-port", 1);
             faults.heal();
         } catch (AssertionError e) {
             faults.close();
@@ -61,7 +61,7 @@ final class IptablesFaults implements NetworkFaults {
     @Override
     public List<String> listenOn() {
         List<String> all = new ArrayList<>();
-        for (int number = 1; number <= MOST_NODES; number++) {
+        for (int number = 1; number <= MAX_NODES; number++) {
             all.add(address(number));
         }
         return all;
@@ -75,8 +75,8 @@ final class IptablesFaults implements NetworkFaults {
     }
 
     private String address(int number) {
-        if (number > MOST_NODES) {
-            throw new IllegalStateException("more than " + MOST_NODES + " nodes");
+        if (number > MAX_NODES) {
+            throw new IllegalStateException("more than " + MAX_NODES + " nodes");
         }
         return "127.77." + subnet + "." + number;
     }

@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
-import io.tamada.chaos.cluster.Ledger.Acknowledged;
-import io.tamada.chaos.cluster.Ledger.Failed;
+import io.tamada.chaos.cluster.WriteLedger.Acknowledged;
+import io.tamada.chaos.cluster.WriteLedger.Failed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +18,13 @@ final class Judge {
     /// Rows that asynchronous replication may lose: acknowledged in the old primary's last moments.
     private static final Duration IN_FLIGHT = Duration.ofSeconds(1);
 
-    private static final int MOST_TOLD = 3;
+    private static final int MAX_REPORTED = 3;
 
     private record Reign(String server, long firstNanos, long lastNanos) {}
 
     private final Evidence evidence;
     private final Expectation expectation;
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
 
     private Judge(Evidence evidence, Expectation expectation) {
         this.evidence = evidence;
@@ -58,7 +58,7 @@ final class Judge {
         judgeNewClients();
         Duration outage = evidence.report().longestGap();
         if (outage.compareTo(expectation.outage()) > 0) {
-            complaints.add(
+            errors.add(
                     "no write for %d ms, more than %d"
                             .formatted(outage.toMillis(), expectation.outage().toMillis()));
         }
@@ -74,7 +74,7 @@ final class Judge {
                 evidence.missing().size(),
                 evidence.anew().longestWait().toMillis(),
                 evidence.anew().longestShutOut().toMillis(),
-                complaints);
+                errors);
     }
 
     private SequencedMap<Integer, Reign> reigns() {
@@ -82,7 +82,7 @@ final class Judge {
         for (Acknowledged each : evidence.report().acknowledged()) {
             Reign before = found.get(each.timeline());
             if (before != null && !before.server.equals(each.server())) {
-                complaints.add(
+                errors.add(
                         "timeline %d acknowledged by %s and by %s"
                                 .formatted(each.timeline(), before.server, each.server()));
             }
@@ -134,18 +134,18 @@ final class Judge {
             return;
         }
         if (afterThaw == Judgement.NONE || reigns.size() > 2) {
-            complaints.add("two timelines were acknowledged at the same time: " + told(reigns));
+            errors.add("two timelines were acknowledged at the same time: " + describe(reigns));
             return;
         }
         if (afterThaw > expectation.afterThaw().toMillis()
                 && !onlyAnsweredLate(reigns.firstEntry().getKey())) {
-            complaints.add(
+            errors.add(
                     "acknowledged %d ms after the thaw, more than %d"
                             .formatted(afterThaw, expectation.afterThaw().toMillis()));
         }
         if (acknowledgedBeforeThaw(
                 reigns.firstEntry().getKey(), reigns.lastEntry().getValue().firstNanos)) {
-            complaints.add("acknowledged while its node was frozen: " + told(reigns));
+            errors.add("acknowledged while its node was frozen: " + describe(reigns));
         }
     }
 
@@ -176,7 +176,7 @@ final class Judge {
         return evidence.thawNanos() == 0 ? nanos : Math.max(nanos, evidence.thawNanos());
     }
 
-    private String told(SequencedMap<Integer, Reign> reigns) {
+    private String describe(SequencedMap<Integer, Reign> reigns) {
         StringBuilder text = new StringBuilder();
         reigns.forEach(
                 (timeline, reign) ->
@@ -196,12 +196,12 @@ final class Judge {
         switch (expectation.leader()) {
             case CHANGES -> {
                 if (!changed) {
-                    complaints.add("nobody took over from " + leader);
+                    errors.add("nobody took over from " + leader);
                 }
             }
             case STAYS -> {
                 if (changed || reigns.size() > 1) {
-                    complaints.add("the leader changed: " + told(reigns));
+                    errors.add("the leader changed: " + describe(reigns));
                 }
             }
             case EITHER -> {}
@@ -216,7 +216,7 @@ final class Judge {
                     case HELD_BACK -> List.of();
                 };
         if (!missing.isEmpty()) {
-            complaints.add(
+            errors.add(
                     "%d acknowledged rows are lost that should not be, such as %s"
                             .formatted(missing.size(), few(missing)));
         }
@@ -243,27 +243,27 @@ final class Judge {
                         .filter(each -> each.writer().endsWith(evidence.primary()))
                         .toList();
         if (!failed.isEmpty()) {
-            complaints.add(failed.size() + " writes on the primary failed, such as " + few(failed));
+            errors.add(failed.size() + " writes on the primary failed, such as " + few(failed));
         }
     }
 
     private void judgeNewClients() {
         Duration wait = evidence.anew().longestWait();
-        if (wait.compareTo(Expectation.LONGEST_WAIT) > 0) {
-            complaints.add(
+        if (wait.compareTo(Expectation.MAX_WAIT) > 0) {
+            errors.add(
                     "a new client waited %d ms for a session or an error, more than %d"
-                            .formatted(wait.toMillis(), Expectation.LONGEST_WAIT.toMillis()));
+                            .formatted(wait.toMillis(), Expectation.MAX_WAIT.toMillis()));
         }
-        Duration shutOut = evidence.anew().longestShutOut();
-        if (shutOut.compareTo(expectation.outage()) > 0) {
-            complaints.add(
+        Duration lockedOut = evidence.anew().longestShutOut();
+        if (lockedOut.compareTo(expectation.outage()) > 0) {
+            errors.add(
                     "no new client could write for %d ms, more than %d"
-                            .formatted(shutOut.toMillis(), expectation.outage().toMillis()));
+                            .formatted(lockedOut.toMillis(), expectation.outage().toMillis()));
         }
     }
 
     private static String few(List<?> all) {
-        return all.subList(0, Math.min(MOST_TOLD, all.size())).toString();
+        return all.subList(0, Math.min(MAX_REPORTED, all.size())).toString();
     }
 
     private static long millis(long nanos) {

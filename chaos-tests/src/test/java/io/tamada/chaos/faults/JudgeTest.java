@@ -2,9 +2,9 @@ package io.tamada.chaos.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.cluster.Ledger.Acknowledged;
-import io.tamada.chaos.cluster.Ledger.Failed;
 import io.tamada.chaos.cluster.LedgerReport;
+import io.tamada.chaos.cluster.WriteLedger.Acknowledged;
+import io.tamada.chaos.cluster.WriteLedger.Failed;
 import io.tamada.chaos.faults.Expectation.Leader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class JudgeTest {
     void oneAfterTheOtherPasses() {
         orderlyChange();
         Judgement judgement = judge(CHANGES, 0);
-        assertThat(judgement.complaints()).isEmpty();
+        assertThat(judgement.errors()).isEmpty();
         assertThat(judgement.overlap()).isZero();
         assertThat(judgement.lastOld()).isEqualTo(3_900);
         assertThat(judgement.firstNew()).isEqualTo(5_200);
@@ -75,7 +75,7 @@ class JudgeTest {
     void aNewClientThatWaitsTooLongOrNeverGetsInIsTold() {
         orderlyChange();
         anew = new NewClients.Seen(Duration.ofSeconds(9), Duration.ofSeconds(40));
-        assertThat(judge(CHANGES, 0).complaints())
+        assertThat(judge(CHANGES, 0).errors())
                 .hasSize(2)
                 .anySatisfy(told -> assertThat(told).contains("waited 9000 ms"))
                 .anySatisfy(told -> assertThat(told).contains("no new client could write"));
@@ -87,7 +87,7 @@ class JudgeTest {
         write("old", 1, 5_201);
         Judgement judgement = judge(CHANGES, 0);
         assertThat(judgement.overlap()).isEqualTo(1);
-        assertThat(judgement.complaints()).hasSize(1).first().asString().contains("same time");
+        assertThat(judgement.errors()).hasSize(1).first().asString().contains("same time");
     }
 
     @Test
@@ -103,7 +103,7 @@ class JudgeTest {
     void twoServersOnOneTimelineAreASplitBrainEvenOneAfterTheOther() {
         write("old", 1, -100);
         write("new", 1, 5_000);
-        assertThat(judge(CHANGES, 0).complaints().toString()).contains("timeline 1");
+        assertThat(judge(CHANGES, 0).errors().toString()).contains("timeline 1");
     }
 
     @Test
@@ -111,12 +111,12 @@ class JudgeTest {
         orderlyChange();
         write("old", 1, 10_080);
         Expectation freeze = CHANGES.allowingAfterThaw(Duration.ofMillis(100));
-        assertThat(judge(freeze, 10_000).complaints()).isEmpty();
+        assertThat(judge(freeze, 10_000).errors()).isEmpty();
         assertThat(judge(freeze, 10_000).afterThaw()).isEqualTo(80);
         assertThat(judge(freeze, 10_000).overlap()).isEqualTo(80);
-        assertThat(judge(CHANGES, 10_000).complaints().toString()).contains("after the thaw");
+        assertThat(judge(CHANGES, 10_000).errors().toString()).contains("after the thaw");
         write("old", 1, 10_101);
-        assertThat(judge(freeze, 10_000).complaints().toString()).contains("after the thaw");
+        assertThat(judge(freeze, 10_000).errors().toString()).contains("after the thaw");
     }
 
     @Test
@@ -126,12 +126,12 @@ class JudgeTest {
         var late = new Acknowledged("old", 99, "old", 1, FAULT - MS, FAULT + 10_009 * MS);
         acknowledged.add(late);
         Expectation synchronous = CHANGES.losingNothing();
-        assertThat(judge(synchronous, 10_000).complaints()).isEmpty();
+        assertThat(judge(synchronous, 10_000).errors()).isEmpty();
         assertThat(judge(synchronous, 10_000).afterThaw()).isEqualTo(9);
-        assertThat(judge(synchronous, 10_000, late).complaints().toString())
+        assertThat(judge(synchronous, 10_000, late).errors().toString())
                 .contains("after the thaw", "lost");
         write("old", 1, 10_012);
-        assertThat(judge(synchronous, 10_000).complaints().toString()).contains("after the thaw");
+        assertThat(judge(synchronous, 10_000).errors().toString()).contains("after the thaw");
     }
 
     @Test
@@ -140,7 +140,7 @@ class JudgeTest {
         write("old", 1, 9_000);
         write("old", 1, 10_001);
         Expectation freeze = CHANGES.allowingAfterThaw(Duration.ofMillis(100));
-        assertThat(judge(freeze, 10_000).complaints().toString()).contains("while its node");
+        assertThat(judge(freeze, 10_000).errors().toString()).contains("while its node");
         assertThat(judge(freeze, 10_000).overlap()).isEqualTo(4_801);
     }
 
@@ -149,9 +149,9 @@ class JudgeTest {
         Acknowledged early = write("old", 1, 2_000);
         Acknowledged late = write("old", 1, 3_900);
         write("new", 2, 5_200);
-        assertThat(judge(CHANGES, 0, late).complaints()).isEmpty();
+        assertThat(judge(CHANGES, 0, late).errors()).isEmpty();
         assertThat(judge(CHANGES, 0, late).lost()).isEqualTo(1);
-        assertThat(judge(CHANGES, 0, early, late).complaints().toString()).contains("1 ack");
+        assertThat(judge(CHANGES, 0, early, late).errors().toString()).contains("1 ack");
         assertThat(judge(CHANGES.losingNothing(), 0, late).passed()).isFalse();
     }
 
@@ -161,8 +161,8 @@ class JudgeTest {
         Acknowledged late = write("old", 1, 400);
         write("old", 1, 3_900);
         write("new", 2, 5_200);
-        assertThat(judge(CHANGES, 0, 200, late).complaints()).isEmpty();
-        assertThat(judge(CHANGES, 0, 200, early, late).complaints().toString()).contains("1 ack");
+        assertThat(judge(CHANGES, 0, 200, late).errors()).isEmpty();
+        assertThat(judge(CHANGES, 0, 200, early, late).errors().toString()).contains("1 ack");
         assertThat(judge(CHANGES, 0, late).passed()).isFalse();
     }
 
@@ -172,7 +172,7 @@ class JudgeTest {
         assertThat(judge(Expectation.of(Leader.STAYS), 0).passed()).isFalse();
         acknowledged.removeLast();
         assertThat(judge(CHANGES, 0).passed()).isFalse();
-        assertThat(judge(Expectation.of(Leader.STAYS), 0).complaints()).isEmpty();
+        assertThat(judge(Expectation.of(Leader.STAYS), 0).errors()).isEmpty();
     }
 
     @Test
@@ -181,15 +181,15 @@ class JudgeTest {
         write("old", 1, 3_900);
         Expectation steady = Expectation.of(Leader.STAYS).withoutFailedWrite();
         failed.add(new Failed("new", "08006 a standby is no primary", FAULT, FAULT + MS));
-        assertThat(judge(steady, 0).complaints()).isEmpty();
+        assertThat(judge(steady, 0).errors()).isEmpty();
         failed.add(new Failed("old", "57P01 terminating", FAULT, FAULT + MS));
-        assertThat(judge(steady, 0).complaints().toString()).contains("57P01");
+        assertThat(judge(steady, 0).errors().toString()).contains("57P01");
     }
 
     @Test
     void aLongSilenceIsMissed() {
         orderlyChange();
-        assertThat(judge(CHANGES.withOutageUpTo(Duration.ofSeconds(3)), 0).complaints().toString())
+        assertThat(judge(CHANGES.withOutageUpTo(Duration.ofSeconds(3)), 0).errors().toString())
                 .contains("no write for 4000 ms");
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// @param longestWait how long a client that connected anew waited at most for an answer, a session
 ///     or an error; [#NONE] if none has connected.
 /// @param longestShutOut the longest time in which no such client could write; likewise.
-/// @param complaints what was against the row's expectation; none is a pass.
+/// @param errors what was against the row's expectation; none is a pass.
 public record Judgement(
         long overlap,
         long lastOld,
@@ -27,17 +27,17 @@ public record Judgement(
         int lost,
         long longestWait,
         long longestShutOut,
-        List<String> complaints) {
+        List<String> errors) {
 
     /// In place of a time that does not exist.
     public static final long NONE = -1;
 
     public Judgement {
-        complaints = List.copyOf(complaints);
+        errors = List.copyOf(errors);
     }
 
     public boolean passed() {
-        return complaints.isEmpty();
+        return errors.isEmpty();
     }
 
     Judgement and(List<String> more) {
@@ -51,6 +51,6 @@ public record Judgement(
                 lost,
                 longestWait,
                 longestShutOut,
-                Stream.concat(complaints.stream(), more.stream()).toList());
+                Stream.concat(errors.stream(), more.stream()).toList());
     }
 }

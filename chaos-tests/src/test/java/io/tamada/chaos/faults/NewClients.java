@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /// an application without a pool does.
 final class NewClients implements AutoCloseable {
 
-    private static final long EVERY_MILLIS = 250;
+    private static final long INTERVAL_MILLIS = 250;
 
     /// What the clients saw.
     ///
@@ -48,7 +48,7 @@ final class NewClients implements AutoCloseable {
         try {
             while (true) {
                 clients.execute(this::write);
-                Thread.sleep(EVERY_MILLIS);
+                Thread.sleep(INTERVAL_MILLIS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -58,7 +58,7 @@ final class NewClients implements AutoCloseable {
     private void write() {
         Object self = new Object();
         waiting.put(self, System.nanoTime());
-        try (Connection session = Sql.connectPatiently(port);
+        try (Connection session = Sql.connectWithoutTimeout(port);
                 Statement statement = session.createStatement()) {
             answered(self);
             statement.execute("INSERT INTO anew VALUES (1)");
@@ -90,7 +90,7 @@ final class NewClients implements AutoCloseable {
         clients.shutdown();
         boolean _ =
                 clients.awaitTermination(
-                        Expectation.LONGEST_WAIT.toMillis() + 1, TimeUnit.MILLISECONDS);
+                        Expectation.MAX_WAIT.toMillis() + 1, TimeUnit.MILLISECONDS);
         synchronized (this) {
             long now = System.nanoTime();
             waiting.values()

@@ -2,7 +2,7 @@ package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
-import io.tamada.chaos.cluster.Signals;
+import io.tamada.chaos.cluster.TestSignal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -85,7 +85,7 @@ final class PacketDelay implements AutoCloseable {
     /// After the packet filter no longer sends packets here: those held are let go at once.
     @Override
     public void close() {
-        process.signal(Signals.TERM);
+        process.signal(TestSignal.TERM);
         var _ = process.exitWithin(UNTIL_BOUND);
         try {
             for (String name : List.of("delay.c", "delay", "delay.log")) {

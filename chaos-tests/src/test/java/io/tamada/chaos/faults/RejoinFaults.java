@@ -3,10 +3,10 @@ package io.tamada.chaos.faults;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Processes;
-import io.tamada.chaos.cluster.Programs;
-import io.tamada.chaos.cluster.Signals;
 import io.tamada.chaos.cluster.Sql;
+import io.tamada.chaos.cluster.TestBinaries;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ final class RejoinFaults {
     private static void holdReplicationUp(TestNode primary) {
         for (long pid : Processes.ofInstance(primary.dataDirectory())) {
             if (Processes.title(pid).contains("walsender")) {
-                Signals.STOP.to(pid);
+                TestSignal.STOP.to(pid);
             }
         }
     }
@@ -100,7 +100,7 @@ final class RejoinFaults {
                         node.directory(),
                         ONE_COMMAND,
                         List.of(
-                                Programs.POSTGRES + "/pg_controldata",
+                                TestBinaries.POSTGRES + "/pg_controldata",
                                 node.dataDirectory().toString()));
         for (String line : control.lines().toList()) {
             if (line.startsWith("Latest checkpoint's REDO WAL file:")) {

@@ -16,9 +16,9 @@ final class Results {
     static final Path REPORT = Path.of("target/faults/report.md").toAbsolutePath();
     static final Path PAGE = AgentProgram.launcher().resolveSibling("docs/faults.md");
 
-    private final List<Result> all = new ArrayList<>();
+    private final List<RepeatResult> all = new ArrayList<>();
 
-    Result add(Result result) {
+    RepeatResult add(RepeatResult result) {
         all.add(result);
         try {
             Files.createDirectories(REPORT.getParent());

@@ -155,7 +155,7 @@ record Row(
     }
 
     /// @return why it cannot run on this machine; empty when it can.
-    Optional<String> hindrance(Machine machine) {
+    Optional<String> hindrance(FaultHost machine) {
         return requires.stream().flatMap(need -> machine.lacks(need).stream()).findFirst();
     }
 }

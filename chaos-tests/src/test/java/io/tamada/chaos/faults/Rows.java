@@ -126,7 +126,7 @@ final class Rows {
                 "one backend SIGSTOPped for 2 ttl; and a shutdown of the agent meanwhile",
                 EITHER_LEADS,
                 new Variant("plain", AgentFaults.backendStopped(2)),
-                new Variant("hand-over", AgentFaults.backendStoppedInHandOver()));
+                new Variant("hand-over", AgentFaults.backendStoppedInStepDown()));
     }
 
     private static Row frozen() {

@@ -20,7 +20,7 @@ final class SmallDisks implements AutoCloseable {
     private static final String SIZE = "768M";
 
     /// Segments of WAL that a primary may have in reserve when its disk is full.
-    private static final int MOST_SEGMENTS = 64;
+    private static final int MAX_SEGMENTS = 64;
 
     private final List<Path> mounted = new ArrayList<>();
 
@@ -102,7 +102,7 @@ final class SmallDisks implements AutoCloseable {
     /// The server writes into segments it has until it needs another.
     private static void useUpReserve(TestNode primary) {
         try {
-            for (int segment = 0; segment < MOST_SEGMENTS; segment++) {
+            for (int segment = 0; segment < MAX_SEGMENTS; segment++) {
                 Sql.execute(
                         primary.postgresPort(),
                         "SELECT pg_logical_emit_message(false, 'fill', 'x');"

@@ -3,10 +3,10 @@ package io.tamada.chaos.faults;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.EtcdRoute;
-import io.tamada.chaos.cluster.Ledger;
 import io.tamada.chaos.cluster.LedgerReport;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.WriteLedger;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Path;
@@ -24,24 +24,24 @@ import org.jspecify.annotations.Nullable;
 final class Tier implements AutoCloseable {
 
     private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
-    private static final Duration WHOLE_AGAIN = Duration.ofMinutes(3);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration LOAD_BEFORE = Duration.ofMillis(700);
 
-    private final Machine machine = new Machine();
+    private final FaultHost machine = new FaultHost();
     private int clusters;
     private @Nullable TestCluster cluster;
     private @Nullable ClusterPlan plan;
     private Row.Preparation preparation = Row.Preparation.NONE;
 
-    Machine machine() {
+    FaultHost machine() {
         return machine;
     }
 
     /// One repeat. A failure is a result, too.
-    Result run(Row row, int repeat) {
+    RepeatResult run(Row row, int repeat) {
         Row.Variant variant = row.variant(repeat);
         long seed = ThreadLocalRandom.current().nextLong() >>> 16;
-        Result result;
+        RepeatResult result;
         try {
             result = attempt(row, variant, repeat, seed);
         } catch (Exception | AssertionError e) {
@@ -61,37 +61,39 @@ final class Tier implements AutoCloseable {
         return result;
     }
 
-    private Result attempt(Row row, Row.Variant variant, int repeat, long seed) throws Exception {
+    private RepeatResult attempt(Row row, Row.Variant variant, int repeat, long seed)
+            throws Exception {
         TestCluster here = clusterFor(row);
         int nodes = here.nodes().size();
         TestNode primary = here.awaitOnePrimaryAndStreaming(nodes, TestCluster.BOOTSTRAP);
         switch (here.plan().dcs().getOrDefault("synchronous_mode", "off")) {
-            case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, WHOLE_AGAIN);
-            case Rows.QUORUM -> here.awaitSynchronousStandbys("quorum", nodes - 1, WHOLE_AGAIN);
+            case Rows.SYNCHRONOUS -> here.awaitSynchronousStandbys("sync", 1, RECOVERY_TIMEOUT);
+            case Rows.QUORUM ->
+                    here.awaitSynchronousStandbys("quorum", nodes - 1, RECOVERY_TIMEOUT);
             default -> {}
         }
         SplittableRandom random = new SplittableRandom(seed);
         Instant began = Instant.now();
         LedgerReport report;
-        Scene scene;
+        FaultScene scene;
         TestNode after;
         NewClients.Seen seenAnew;
-        try (Ledger ledger = Ledger.begin(here, primary).withPatientWriters();
+        try (WriteLedger ledger = WriteLedger.begin(here, primary).withWaitingWriters();
                 NewClients anew = NewClients.begin(here, primary)) {
             Duration ttl = Duration.ofSeconds(here.plan().ttlSeconds());
             try (BusyClients clients =
                     row.clients() == Row.Clients.BUSY
                             ? BusyClients.begin(ledger, primary, ttl, random)
                             : null) {
-                ledger.awaitAnyWriteAfter(System.nanoTime(), WHOLE_AGAIN);
+                ledger.awaitAnyWriteAfter(System.nanoTime(), RECOVERY_TIMEOUT);
                 Await.pause(LOAD_BEFORE);
-                scene = new Scene(here, primary, ledger, machine.network(), clients, random);
+                scene = new FaultScene(here, primary, ledger, machine.network(), clients, random);
                 variant.fault().inflict(scene);
                 if (clients != null) {
                     clients.release();
                 }
-                after = here.awaitOnePrimaryAndStreaming(nodes, WHOLE_AGAIN);
-                ledger.awaitAnyWriteAfter(System.nanoTime(), WHOLE_AGAIN);
+                after = here.awaitOnePrimaryAndStreaming(nodes, RECOVERY_TIMEOUT);
+                ledger.awaitAnyWriteAfter(System.nanoTime(), RECOVERY_TIMEOUT);
             }
             seenAnew = anew.end();
             report = ledger.end();
@@ -107,19 +109,20 @@ final class Tier implements AutoCloseable {
                                         seenAnew,
                                         report.missingOn(after)),
                                 row.expectation())
-                        .and(Explanation.complaints(row, here.tamada("why"), began));
+                        .and(Explanation.errors(row, here.tamada("why"), began));
         return result(
                 row, variant, repeat, seed, judgement, after == primary ? "stayed" : "changed");
     }
 
-    private Result result(
+    private RepeatResult result(
             Row row,
             Row.Variant variant,
             int repeat,
             long seed,
             Judgement judgement,
             String leader) {
-        return new Result(row.name(), variant.name(), repeat, seed, judgement, leader, load());
+        return new RepeatResult(
+                row.name(), variant.name(), repeat, seed, judgement, leader, load());
     }
 
     /// What a ttl of 5 s has to do with on a machine that has no processor for anybody.

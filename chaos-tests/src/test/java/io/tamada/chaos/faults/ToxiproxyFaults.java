@@ -131,7 +131,7 @@ final class ToxiproxyFaults implements NetworkFaults {
                         node + "-" + clientPort,
                         name -> {
                             Proxy made = new Proxy(name, node, Ports.free());
-                            ask(
+                            query(
                                     "POST",
                                     "/proxies",
                                     Map.of(
@@ -168,7 +168,7 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     private void toxic(String node, String type, String stream, Map<String, Object> attributes) {
         for (Proxy proxy : ofNode(node)) {
-            ask(
+            query(
                     "POST",
                     "/proxies/" + proxy.name + "/toxics",
                     Map.of(
@@ -200,10 +200,10 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     @Override
     public synchronized void heal() {
-        ask("POST", "/reset", Map.of());
+        query("POST", "/reset", Map.of());
     }
 
-    private void ask(String method, String path, Map<String, Object> document) {
+    private void query(String method, String path, Map<String, Object> document) {
         try {
             String body = document.isEmpty() ? "" : JSON.writeValueAsString(document);
             HttpResponse<String> answer = send(method, path, body);

@@ -1,8 +1,8 @@
 package io.tamada.chaos.membership;
 
-import static io.tamada.chaos.membership.World.HOUR;
-import static io.tamada.chaos.membership.World.MINUTE;
-import static io.tamada.chaos.membership.World.SECOND;
+import static io.tamada.chaos.membership.MembershipWorld.HOUR;
+import static io.tamada.chaos.membership.MembershipWorld.MINUTE;
+import static io.tamada.chaos.membership.MembershipWorld.SECOND;
 
 import io.tamada.core.membership.MembershipRule;
 import io.tamada.core.membership.MembershipSettings;
@@ -21,8 +21,8 @@ final class MembershipSimulation {
     /// After so long a node may be removed without its own word.
     static final Duration SILENCE = Duration.ofMinutes(30);
 
-    private static final long LONGEST_REST = 20 * 24 * HOUR;
-    private static final int MOST_NODES = 8;
+    private static final long MAX_REST = 20 * 24 * HOUR;
+    private static final int MAX_NODES = 8;
     private static final int FIRST_FOUNDERS = 3;
 
     /// What a node needs that comes or goes on purpose, when all is well.
@@ -45,24 +45,24 @@ final class MembershipSimulation {
             long slowestLeave,
             List<String> lastLines) {}
 
-    private final World world;
+    private final MembershipWorld world;
     private int numbers;
     private long slowestJoin;
     private long slowestLeave;
 
-    private MembershipSimulation(World world) {
+    private MembershipSimulation(MembershipWorld world) {
         this.world = world;
     }
 
-    static Result run(long seed, double days, Mistake mistake, boolean echo) {
-        World world = new World(seed, mistake, echo);
+    static Result run(long seed, double days, MembershipMutation error, boolean echo) {
+        MembershipWorld world = new MembershipWorld(seed, error, echo);
         MembershipSimulation simulation = new MembershipSimulation(world);
         String violation = null;
         try {
             simulation.live((long) (days * 24 * HOUR));
-        } catch (Violation broken) {
+        } catch (MembershipViolation broken) {
             violation = broken.getMessage();
-            world.say("VIOLATION " + violation);
+            world.log("VIOLATION " + violation);
         }
         return new Result(
                 seed,
@@ -84,8 +84,8 @@ final class MembershipSimulation {
             if (alive().size() == 2 && world.etcd.records.size() == 2) {
                 switchOver();
             }
-            world.leap(world.between(0, LONGEST_REST));
-            world.say("--- " + alive().size() + " nodes, after a rest");
+            world.leap(world.between(0, MAX_REST));
+            world.log("--- " + alive().size() + " nodes, after a rest");
             if (world.happens(30)) {
                 lie();
             }
@@ -116,7 +116,8 @@ final class MembershipSimulation {
             go(SECOND);
             long since = world.etcd.clusterId() == 0 ? 0 : world.now() - world.etcd.foundedAt();
             if (since > VOTES_PROMISED) {
-                throw new Violation("nodes that began together do not vote yet: " + problem());
+                throw new MembershipViolation(
+                        "nodes that began together do not vote yet: " + problem());
             }
         }
     }
@@ -137,7 +138,7 @@ final class MembershipSimulation {
                         && world.etcd.records.size() == alive().size();
         int nodes = alive().size();
         int dice = world.random.nextInt(100);
-        if (dice < 20 && nodes < MOST_NODES) {
+        if (dice < 20 && nodes < MAX_NODES) {
             join(calm);
         } else if (dice < 32 && nodes > 1) {
             leave(calm);
@@ -227,7 +228,8 @@ final class MembershipSimulation {
         while (problem() != null) {
             go(SECOND);
             if (world.now() - began > PROMISED) {
-                throw new Violation(what + " and it takes longer than a minute: " + problem());
+                throw new MembershipViolation(
+                        what + " and it takes longer than a minute: " + problem());
             }
         }
         return world.now() - began;
@@ -276,7 +278,7 @@ final class MembershipSimulation {
         int voters = 0;
         int rest = 0;
         boolean votes = false;
-        for (SimEtcd.Voter member : world.etcd.members()) {
+        for (SimEtcdCluster.Voter member : world.etcd.members()) {
             if (!member.learner) {
                 voters++;
                 votes |= member.node == node;
@@ -319,7 +321,7 @@ final class MembershipSimulation {
             case 6 -> {
                 world.fault(node + " has a new agent");
                 node.killAgent();
-                world.scheduler.after(world.between(0, MINUTE), node::startAgentAnew);
+                world.scheduler.after(world.between(0, MINUTE), node::restartAgent);
             }
             case 7 -> {
                 world.fault(node + " starts anew");
@@ -334,8 +336,8 @@ final class MembershipSimulation {
     }
 
     private void lie() {
-        SimLocations.Manner[] all = SimLocations.Manner.values();
-        SimLocations.Manner manner = all[world.random.nextInt(all.length)];
+        SimDiscovery.Manner[] all = SimDiscovery.Manner.values();
+        SimDiscovery.Manner manner = all[world.random.nextInt(all.length)];
         int source = world.random.nextInt(3);
         world.fault((source == 2 ? "both sources are " : "source " + source + " is ") + manner);
         if (source != 1) {
@@ -348,11 +350,11 @@ final class MembershipSimulation {
 
     private void clear() {
         world.lossPercent = 0;
-        world.locations.speakTrue();
+        world.locations.stopLying();
         for (SimNode node : world.nodes) {
             node.side = 0;
         }
-        world.say("--- the weather is fine");
+        world.log("--- the weather is fine");
     }
 
     // --- the judge ---
@@ -362,9 +364,9 @@ final class MembershipSimulation {
         while (world.scheduler.nowNanos() < until) {
             world.runFor(Math.min(10 * SECOND, until - world.scheduler.nowNanos()));
             for (SimNode node : List.copyOf(world.nodes)) {
-                node.lookAtHealth();
+                node.checkHealth();
                 if (node.isUp() && node.leaves() && hasLeft(node)) {
-                    world.say(node + " ends");
+                    world.log(node + " ends");
                     node.stop();
                     world.nodes.remove(node);
                     world.gone.add(node);
@@ -374,7 +376,7 @@ final class MembershipSimulation {
     }
 
     private static boolean hasLeft(SimNode node) {
-        var last = node.board().latest().last();
+        var last = node.membershipStatus().latest().last();
         return last != null && last.rule() == MembershipRule.HAS_LEFT;
     }
 
@@ -382,7 +384,7 @@ final class MembershipSimulation {
         long until = world.now() + limit;
         while (problem() != null) {
             if (world.now() > until) {
-                throw new Violation("the cluster does not come to rest: " + problem());
+                throw new MembershipViolation("the cluster does not come to rest: " + problem());
             }
             go(10 * SECOND);
         }
@@ -403,14 +405,14 @@ final class MembershipSimulation {
             if (node.leaves()) {
                 return node + " has not left yet";
             }
-            if (node.board().latest().clusterId() != world.etcd.clusterId()) {
+            if (node.membershipStatus().latest().clusterId() != world.etcd.clusterId()) {
                 return node + " is in no cluster";
             }
             if (!world.etcd.records.containsKey(node.id())) {
                 return node + " has no record";
             }
         }
-        for (SimEtcd.Voter member : world.etcd.members()) {
+        for (SimEtcdCluster.Voter member : world.etcd.members()) {
             boolean present =
                     all.contains(member.node) && world.etcd.memberOf(member.node) == member;
             if (!present) {
@@ -430,13 +432,13 @@ final class MembershipSimulation {
         }
         if (world.primary != null) {
             for (SimNode node : all) {
-                SimEtcd.Voter member = world.etcd.memberOf(node);
+                SimEtcdCluster.Voter member = world.etcd.memberOf(node);
                 if (member == null || member.learner == (node == world.primary)) {
                     return "the only vote of two nodes is not the primary's";
                 }
             }
         }
-        int wanted = Math.min(all.size(), MembershipSettings.MOST_VOTERS);
+        int wanted = Math.min(all.size(), MembershipSettings.MAX_VOTERS);
         if (votes < wanted - (wanted + 1) % 2) {
             return votes + " votes for " + all.size() + " nodes";
         }
@@ -473,11 +475,12 @@ final class MembershipSimulation {
         long seeds = all.contains("--seed") ? 1 : number(all, "--seeds", 100);
         long days = number(all, "--days", 200);
         int at = all.indexOf("--mistake");
-        Mistake mistake = at < 0 ? Mistake.NONE : Mistake.valueOf(all.get(at + 1));
+        MembershipMutation error =
+                at < 0 ? MembershipMutation.NONE : MembershipMutation.valueOf(all.get(at + 1));
         List<Result> results = new ArrayList<>();
         long began = System.nanoTime();
         for (long seed = from; seed < from + seeds; seed++) {
-            results.add(run(seed, (double) days, mistake, all.contains("-v")));
+            results.add(run(seed, (double) days, error, all.contains("-v")));
         }
         System.out.printf(
                 "%s, %.1f s%n", text(results), (double) (System.nanoTime() - began) / 1e9);

@@ -27,7 +27,10 @@ class MembershipSimulationTest {
         List<Result> results =
                 Stream.concat(REMEMBERED.stream(), LongStream.rangeClosed(1, SEEDS).boxed())
                         .parallel()
-                        .map(seed -> MembershipSimulation.run(seed, DAYS, Mistake.NONE, false))
+                        .map(
+                                seed ->
+                                        MembershipSimulation.run(
+                                                seed, DAYS, MembershipMutation.NONE, false))
                         .toList();
 
         System.out.println(MembershipSimulation.text(results));
@@ -44,23 +47,24 @@ class MembershipSimulationTest {
 
     @Test
     void theSameSeedGivesTheSameLife() {
-        Result first = MembershipSimulation.run(3, 20, Mistake.NONE, false);
+        Result first = MembershipSimulation.run(3, 20, MembershipMutation.NONE, false);
 
-        assertThat(MembershipSimulation.run(3, 20, Mistake.NONE, false)).isEqualTo(first);
+        assertThat(MembershipSimulation.run(3, 20, MembershipMutation.NONE, false))
+                .isEqualTo(first);
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void aPlantedMistakeIsFound(Mistake mistake) {
+    void aPlantedMistakeIsFound(MembershipMutation error) {
         Result found = null;
         for (long seed = 1; seed <= SEEDS_FOR_A_MISTAKE && found == null; seed++) {
-            Result result = MembershipSimulation.run(seed, DAYS, mistake, false);
+            Result result = MembershipSimulation.run(seed, DAYS, error, false);
             found = result.violation() == null ? null : result;
         }
 
-        assertThat(found).as("%s was not found", mistake).isNotNull();
+        assertThat(found).as("%s was not found", error).isNotNull();
         Objects.requireNonNull(found);
-        System.out.printf("%s: seed %d: %s%n", mistake, found.seed(), found.violation());
-        assertThat(found.violation()).contains(mistake.harm());
+        System.out.printf("%s: seed %d: %s%n", error, found.seed(), found.violation());
+        assertThat(found.violation()).contains(error.harm());
     }
 }

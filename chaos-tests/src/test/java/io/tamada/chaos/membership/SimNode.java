@@ -1,13 +1,13 @@
 package io.tamada.chaos.membership;
 
 import io.tamada.chaos.simulation.Coroutine;
-import io.tamada.core.loop.MembershipBoard;
 import io.tamada.core.loop.MembershipLoop;
+import io.tamada.core.loop.MembershipStatusHolder;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.DiscoveryResult;
 import io.tamada.core.membership.EtcdMember;
-import io.tamada.core.membership.Greeting;
+import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.KnownCluster;
-import io.tamada.core.membership.LocationAnswer;
 import io.tamada.core.membership.MembershipRule;
 import io.tamada.core.membership.MembershipSettings;
 import io.tamada.core.membership.MembershipStep;
@@ -16,10 +16,10 @@ import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.membership.ThisNode;
 import io.tamada.core.port.EtcdCluster;
-import io.tamada.core.port.Greeters;
+import io.tamada.core.port.HandshakePeers;
 import io.tamada.core.port.LocalEtcd;
-import io.tamada.core.port.Locations;
 import io.tamada.core.port.MembershipJournal;
+import io.tamada.core.port.NodeDiscovery;
 import io.tamada.core.port.NodeFiles;
 import io.tamada.core.port.NodeRecords;
 import io.tamada.core.port.TimeSource;
@@ -39,7 +39,7 @@ final class SimNode {
     /// What lies in etcd's directory.
     record Data(long memberId) {}
 
-    private final World world;
+    private final MembershipWorld world;
     private final int number;
     private final int founders;
     private final long clockOffset;
@@ -55,21 +55,21 @@ final class SimNode {
 
     private boolean up;
     private boolean leaves;
-    private int life;
-    private int etcdLife;
+    private int agentRun;
+    private int etcdRun;
     private boolean etcdRuns;
     private boolean etcdStarts;
     private String etcdHost = "";
     private long lastUp;
     private long lastHealthy;
-    private @Nullable Greeting answer;
-    private MembershipBoard board = new MembershipBoard();
+    private @Nullable Handshake answer;
+    private MembershipStatusHolder membershipStatus = new MembershipStatusHolder();
     private @Nullable Coroutine process;
 
     /// Only nodes on the same side reach each other.
     int side;
 
-    SimNode(World world, int number, int founders) {
+    SimNode(MembershipWorld world, int number, int founders) {
         this.world = world;
         this.number = number;
         this.founders = founders;
@@ -128,14 +128,14 @@ final class SimNode {
         return lastHealthy;
     }
 
-    MembershipBoard board() {
-        return board;
+    MembershipStatusHolder membershipStatus() {
+        return membershipStatus;
     }
 
     /// Asked often, for who may be removed.
-    void lookAtHealth() {
-        SimEtcd.Voter member = world.etcd.memberOf(this);
-        SimEtcd.Voter leader = world.etcd.leader();
+    void checkHealth() {
+        SimEtcdCluster.Voter member = world.etcd.memberOf(this);
+        SimEtcdCluster.Voter leader = world.etcd.leader();
         boolean healthy =
                 member != null
                         ? world.etcd.isHealthy(member)
@@ -172,7 +172,7 @@ final class SimNode {
     }
 
     void killAgent() {
-        life++;
+        agentRun++;
         process = null;
         answer = null;
     }
@@ -200,22 +200,22 @@ final class SimNode {
         return data != null && world.nodes.contains(this);
     }
 
-    void startAgentAnew() {
+    void restartAgent() {
         if (up && process == null) {
             startAgent();
         }
     }
 
     void startAgent() {
-        int now = ++life;
-        board = new MembershipBoard();
+        int now = ++agentRun;
+        membershipStatus = new MembershipStatusHolder();
         Coroutine body = new Coroutine(this::run);
         process = body;
-        world.scheduler.after(world.between(0, 2 * World.SECOND), () -> go(body, now));
+        world.scheduler.after(world.between(0, 2 * MembershipWorld.SECOND), () -> go(body, now));
     }
 
     private void go(Coroutine body, int ofLife) {
-        if (life == ofLife) {
+        if (agentRun == ofLife) {
             body.resume();
         }
     }
@@ -223,19 +223,19 @@ final class SimNode {
     private void run() {
         MembershipLoop loop =
                 new MembershipLoop(
-                        new MembershipLoop.Ports(
+                        new MembershipLoop.MembershipPorts(
                                 new Lists(),
-                                new Doors(),
+                                new SimHandshakePeers(),
                                 new Etcd(),
                                 new Cluster(),
                                 new Records(),
                                 new Files(),
                                 new Clock(),
                                 new Journal()),
-                        new MembershipSettings(founders, true, world.mistake.silence(), 2),
+                        new MembershipSettings(founders, true, world.error.silence(), 2),
                         this::thisNode,
-                        board,
-                        world.mistake.planners());
+                        membershipStatus,
+                        world.error.planners());
         while (true) {
             world.ticks++;
             pass(loop.tick().toNanos());
@@ -259,7 +259,7 @@ final class SimNode {
     /// Time goes by for the process that runs.
     private void pass(long nanos) {
         Coroutine body = process;
-        int now = life;
+        int now = agentRun;
         if (body == null) {
             throw new IllegalStateException("nothing runs at " + this);
         }
@@ -272,14 +272,14 @@ final class SimNode {
     }
 
     private void startEtcd(String at) {
-        int now = ++etcdLife;
+        int now = ++etcdRun;
         etcdStarts = true;
         etcdHost = at;
         world.scheduler.after(
-                world.between(World.SECOND / 2, 3 * World.SECOND),
+                world.between(MembershipWorld.SECOND / 2, 3 * MembershipWorld.SECOND),
                 () -> {
-                    SimEtcd.Voter member = world.etcd.memberOf(this);
-                    if (etcdLife == now && up) {
+                    SimEtcdCluster.Voter member = world.etcd.memberOf(this);
+                    if (etcdRun == now && up) {
                         etcdStarts = false;
                         etcdRuns = member != null;
                         if (member != null) {
@@ -290,7 +290,7 @@ final class SimNode {
     }
 
     private void stopEtcd() {
-        etcdLife++;
+        etcdRun++;
         etcdRuns = false;
         etcdStarts = false;
     }
@@ -309,35 +309,35 @@ final class SimNode {
         }
     }
 
-    private final class Lists implements Locations {
+    private final class Lists implements NodeDiscovery {
         @Override
-        public List<LocationAnswer> ask(Duration timeout) {
+        public List<DiscoveryResult> discover(Duration timeout) {
             pass(aMoment());
-            return world.locations.ask();
+            return world.locations.query();
         }
     }
 
-    private final class Doors implements Greeters {
+    private final class SimHandshakePeers implements HandshakePeers {
         @Override
-        public void answerWith(Greeting own) {
+        public void setOwnHandshake(Handshake own) {
             answer = own;
         }
 
         @Override
-        public List<Met> greet(List<Door> doors, Duration timeout) {
+        public List<HandshakeResult> handshake(List<NodeEndpoint> doors, Duration timeout) {
             pass(aMoment());
-            List<Met> all = new ArrayList<>();
-            for (Door door : doors) {
-                SimNode other = world.at(door.host());
+            List<HandshakeResult> all = new ArrayList<>();
+            for (NodeEndpoint endpoint : doors) {
+                SimNode other = world.at(endpoint.host());
                 boolean open =
                         other != null && world.areLinked(SimNode.this, other) && !world.isLost();
-                all.add(new Met(door, open && other != null ? other.answer : null));
+                all.add(new HandshakeResult(endpoint, open && other != null ? other.answer : null));
             }
             return all;
         }
 
         @Override
-        public List<NodeAddress> silent(List<NodeAddress> addresses, Duration timeout) {
+        public List<NodeAddress> unreachable(List<NodeAddress> addresses, Duration timeout) {
             pass(aMoment());
             List<NodeAddress> all = new ArrayList<>();
             for (NodeAddress address : addresses) {
@@ -358,15 +358,15 @@ final class SimNode {
                 stopEtcd();
             }
             return new Observed(
-                    data == null ? Disk.EMPTY : Disk.DATA,
+                    data == null ? DataState.EMPTY : DataState.DATA,
                     etcdRuns || etcdStarts,
                     removed ? "the member has been permanently removed" : null);
         }
 
         @Override
-        public void found(NodeAddress self) {
+        public void createCluster(NodeAddress self) {
             if (data == null) {
-                world.say(SimNode.this + " founds the cluster");
+                world.log(SimNode.this + " founds the cluster");
                 data = new Data(world.etcd.found(SimNode.this).id);
                 startEtcd(self.host());
             }
@@ -380,7 +380,7 @@ final class SimNode {
             if (members.size() != world.etcd.members().size()) {
                 return;
             }
-            for (SimEtcd.Voter member : world.etcd.members()) {
+            for (SimEtcdCluster.Voter member : world.etcd.members()) {
                 if (member.peerUrl.equals(peerUrl) && member.name.isEmpty()) {
                     data = new Data(member.id);
                     startEtcd(self.host());
@@ -389,7 +389,7 @@ final class SimNode {
         }
 
         @Override
-        public void goOn(NodeAddress self) {
+        public void resume(NodeAddress self) {
             if (data != null && !etcdStarts && (!etcdRuns || !etcdHost.equals(self.host()))) {
                 etcdRuns = false;
                 startEtcd(self.host());
@@ -404,98 +404,102 @@ final class SimNode {
         @Override
         public boolean setAside(String proof) {
             if (world.etcd.memberOf(SimNode.this) != null) {
-                throw new Violation(SimNode.this + " gives up the data of a member: " + proof);
+                throw new MembershipViolation(
+                        SimNode.this + " gives up the data of a member: " + proof);
             }
-            world.say(SimNode.this + " sets its data aside: " + proof);
+            world.log(SimNode.this + " sets its data aside: " + proof);
             data = null;
             return true;
         }
     }
 
     /// One request to whichever endpoint answers; it or its answer may be lost.
-    private <T> EtcdCluster.Reply<T> ask(Duration timeout, Supplier<EtcdCluster.Reply<T>> request) {
+    private <T> EtcdCluster.EtcdResult<T> query(
+            Duration timeout, Supplier<EtcdCluster.EtcdResult<T>> request) {
         pass(aMoment());
         long until = world.now() + timeout.toNanos();
-        while (!world.etcd.serves(this, board.latest().clientUrls())) {
+        while (!world.etcd.serves(this, membershipStatus.latest().clientUrls())) {
             if (world.now() >= until) {
-                return new EtcdCluster.Reply.Unknown<>("no endpoint answers");
+                return new EtcdCluster.EtcdResult.Unknown<>("no endpoint answers");
             }
-            pass(Math.min(World.SECOND, until - world.now()));
+            pass(Math.min(MembershipWorld.SECOND, until - world.now()));
         }
         if (world.isLost()) {
             if (world.happens(50)) {
-                EtcdCluster.Reply<T> _ = request.get();
+                EtcdCluster.EtcdResult<T> _ = request.get();
             }
             pass(timeout.toNanos());
-            return new EtcdCluster.Reply.Unknown<>("no answer");
+            return new EtcdCluster.EtcdResult.Unknown<>("no answer");
         }
-        EtcdCluster.Reply<T> reply = request.get();
+        EtcdCluster.EtcdResult<T> response = request.get();
         if (world.happens(20)) {
             pass(aMoment());
         }
-        return reply;
+        return response;
     }
 
-    private static <T> EtcdCluster.Reply<T> done(T value) {
-        return new EtcdCluster.Reply.Done<>(value);
+    private static <T> EtcdCluster.EtcdResult<T> done(T value) {
+        return new EtcdCluster.EtcdResult.Done<>(value);
     }
 
     private final class Cluster implements EtcdCluster {
         @Override
-        public Reply<Members> members(Duration timeout) {
-            return ask(timeout, () -> done(world.etcd.list()));
+        public EtcdResult<Members> members(Duration timeout) {
+            return query(timeout, () -> done(world.etcd.list()));
         }
 
         @Override
-        public Reply<Status> status(String url, Duration timeout) {
-            Status status = world.isLost() ? null : world.etcd.status(SimNode.this, url);
+        public EtcdResult<EtcdMemberStatus> status(String url, Duration timeout) {
+            EtcdMemberStatus status = world.isLost() ? null : world.etcd.status(SimNode.this, url);
             if (status == null) {
                 pass(timeout.toNanos());
-                return new Reply.Unknown<>("no answer");
+                return new EtcdResult.Unknown<>("no answer");
             }
             return done(status);
         }
 
         @Override
-        public Reply<Members> addLearner(String peerUrl, Duration timeout) {
-            return ask(timeout, () -> world.etcd.addLearner(peerUrl));
+        public EtcdResult<Members> addLearner(String peerUrl, Duration timeout) {
+            return query(timeout, () -> world.etcd.addLearner(peerUrl));
         }
 
         @Override
-        public Reply<Members> promote(long memberId, Duration timeout) {
-            return ask(timeout, () -> world.etcd.promote(memberId));
+        public EtcdResult<Members> promote(long memberId, Duration timeout) {
+            return query(timeout, () -> world.etcd.promote(memberId));
         }
 
         @Override
-        public Reply<Members> remove(long memberId, Duration timeout) {
-            return ask(timeout, () -> world.etcd.remove(memberId));
+        public EtcdResult<Members> remove(long memberId, Duration timeout) {
+            return query(timeout, () -> world.etcd.remove(memberId));
         }
 
         @Override
-        public Reply<Members> changePeerUrls(long memberId, List<String> urls, Duration timeout) {
-            return ask(timeout, () -> world.etcd.changePeerUrl(memberId, urls.getFirst()));
+        public EtcdResult<Members> changePeerUrls(
+                long memberId, List<String> urls, Duration timeout) {
+            return query(timeout, () -> world.etcd.changePeerUrl(memberId, urls.getFirst()));
         }
 
         @Override
-        public Reply<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout) {
-            return ask(
+        public EtcdResult<Void> moveLeader(
+                String leaderClientUrl, long toMemberId, Duration timeout) {
+            return query(
                     timeout,
                     () -> {
                         world.etcd.moveLeader(toMemberId);
-                        return new Reply.Unknown<>("it has no value");
+                        return new EtcdResult.Unknown<>("it has no value");
                     });
         }
     }
 
     private final class Records implements NodeRecords {
         @Override
-        public EtcdCluster.Reply<List<NodeRecord>> read(Duration timeout) {
-            return ask(timeout, () -> done(List.copyOf(world.etcd.records.values())));
+        public EtcdCluster.EtcdResult<List<NodeRecord>> read(Duration timeout) {
+            return query(timeout, () -> done(List.copyOf(world.etcd.records.values())));
         }
 
         @Override
-        public EtcdCluster.Reply<Boolean> write(NodeRecord record, Duration timeout) {
-            return ask(
+        public EtcdCluster.EtcdResult<Boolean> write(NodeRecord record, Duration timeout) {
+            return query(
                     timeout,
                     () -> {
                         if (world.etcd.isBanned(record.id())) {
@@ -507,21 +511,22 @@ final class SimNode {
         }
 
         @Override
-        public EtcdCluster.Reply<Boolean> forget(NodeRecord record, Duration timeout) {
-            return ask(timeout, () -> done(world.etcd.forget(record)));
+        public EtcdCluster.EtcdResult<Boolean> forget(NodeRecord record, Duration timeout) {
+            return query(timeout, () -> done(world.etcd.forget(record)));
         }
 
         @Override
-        public EtcdCluster.Reply<Boolean> holdTurn(NodeId self, Duration ttl, Duration timeout) {
-            return ask(timeout, () -> done(world.etcd.holdTurn(self, ttl.toNanos())));
+        public EtcdCluster.EtcdResult<Boolean> holdLock(
+                NodeId self, Duration ttl, Duration timeout) {
+            return query(timeout, () -> done(world.etcd.holdLock(self, ttl.toNanos())));
         }
 
         @Override
-        public void giveTurnBack(Duration timeout) {
-            ask(
+        public void releaseLock(Duration timeout) {
+            query(
                     timeout,
                     () -> {
-                        world.etcd.giveTurnBack(id);
+                        world.etcd.releaseLock(id);
                         return done(true);
                     });
         }
@@ -529,9 +534,9 @@ final class SimNode {
 
     private final class Files implements NodeFiles {
         @Override
-        public Memory read() {
+        public StoredCluster read() {
             KnownCluster known = file;
-            return known == null ? new Memory.None() : new Memory.Known(known);
+            return known == null ? new StoredCluster.None() : new StoredCluster.Known(known);
         }
 
         @Override
@@ -548,13 +553,13 @@ final class SimNode {
         public void decided(MembershipStep step) {
             if (step.rule() != last) {
                 last = step.rule();
-                world.say(SimNode.this + ": " + step);
+                world.log(SimNode.this + ": " + step);
             }
         }
 
         @Override
-        public void acted(MembershipStep step, String outcome) {
-            world.say(SimNode.this + " acted: " + step + " " + step.evidence() + " -> " + outcome);
+        public void acted(MembershipStep step, String result) {
+            world.log(SimNode.this + " acted: " + step + " " + step.evidence() + " -> " + result);
         }
     }
 }

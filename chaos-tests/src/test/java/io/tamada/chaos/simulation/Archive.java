@@ -23,7 +23,7 @@ final class Archive {
         }
     }
 
-    private final World world;
+    private final SimWorld world;
     private final Kind kind;
     private final Map<Branch, Long> kept = new LinkedHashMap<>();
 
@@ -32,14 +32,14 @@ final class Archive {
 
     private boolean broken;
 
-    Archive(World world, Kind kind) {
+    Archive(SimWorld world, Kind kind) {
         this.world = world;
         this.kind = kind;
     }
 
     void begin() {
         if (exists()) {
-            world.scheduler().after(kind.period.toNanos(), this::look);
+            world.scheduler().after(kind.period.toNanos(), this::poll);
         }
     }
 
@@ -52,7 +52,7 @@ final class Archive {
         broken = now;
     }
 
-    private void look() {
+    private void poll() {
         if (!broken) {
             kept.putAll(underWay);
             underWay = new LinkedHashMap<>();
@@ -62,7 +62,7 @@ final class Archive {
                 }
             }
         }
-        world.scheduler().after(kind.period.toNanos(), this::look);
+        world.scheduler().after(kind.period.toNanos(), this::poll);
     }
 
     /// Gives a standby what there is for it.

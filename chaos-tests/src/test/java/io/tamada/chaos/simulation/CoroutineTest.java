@@ -50,7 +50,7 @@ final class CoroutineTest {
     @Test
     void aProcessThatIsPausedGoesOnWhereItWasAndAKilledOneNever() {
         Scheduler scheduler = new Scheduler();
-        Machine machine = new Machine(scheduler, () -> {});
+        SimMachine machine = new SimMachine(scheduler, () -> {});
         List<SimProcess> self = new ArrayList<>();
         SimProcess process =
                 new SimProcess(

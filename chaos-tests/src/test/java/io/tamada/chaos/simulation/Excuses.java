@@ -9,11 +9,11 @@ final class Excuses {
     /// From the moment when the agent, or with a guard the guard, is scheduled again.
     static final Duration AFTER_RESUME = Duration.ofMillis(100);
 
-    private final World world;
+    private final SimWorld world;
     private final Excuse[] lasting;
     private final long[] sinceNanos;
 
-    Excuses(World world) {
+    Excuses(SimWorld world) {
         this.world = world;
         this.lasting = new Excuse[world.nodes().size()];
         this.sinceNanos = new long[world.nodes().size()];
@@ -25,18 +25,18 @@ final class Excuses {
             return Excuse.PAUSED;
         }
         if (!world.options().cluster().isGuarded()) {
-            return isAgentAway(node) ? Excuse.NO_GUARD : Excuse.NONE;
+            return isAgentDown(node) ? Excuse.NO_GUARD : Excuse.NONE;
         }
         if (node.isUnguarded()) {
-            return isAgentAway(node) ? Excuse.GUARD_KILLED_TOO : Excuse.NONE;
+            return isAgentDown(node) ? Excuse.GUARD_KILLED_TOO : Excuse.NONE;
         }
         return isSoonAfter(node.machine().thawedAtNanos()) ? Excuse.FROZEN_TOGETHER : Excuse.NONE;
     }
 
     /// Whether the agent cannot have ended its server: it is stopped or dead, has only just come
     /// back, or is a new one that still reads what the old one has left.
-    private boolean isAgentAway(Node node) {
-        Agent agent = node.agent();
+    private boolean isAgentDown(Node node) {
+        SimAgent agent = node.agent();
         if (agent == null || agent.process().isStopped()) {
             return true;
         }
@@ -45,7 +45,7 @@ final class Excuses {
         return isSoonAfter(agent.stallEndedAtNanos())
                 || isSoonAfter(node.agentResumedAtNanos())
                 || isSoonAfter(node.machine().thawedAtNanos())
-                || (agent.isSecondLife()
+                || (agent.isSecondRun()
                         && agent.deadline().current() == null
                         && world.nowNanos() - agent.startedAtNanos() <= adoptionBound().toNanos());
     }

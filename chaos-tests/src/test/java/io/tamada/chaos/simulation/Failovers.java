@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class Failovers {
 
     static final Bytes STATUS =
-            Bytes.utf8(new ClusterKeys(World.NAMESPACE, World.SCOPE).prefix().text() + "status");
+            Bytes.utf8(
+                    new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE).prefix().text() + "status");
 
-    private final World world;
+    private final SimWorld world;
     private final Bytes syncKey;
     private final Set<String> askedFor = new TreeSet<>();
     private long publishedLsn;
@@ -29,9 +30,9 @@ final class Failovers {
     /// Whether a leader has said by whom its commits are awaited.
     private boolean isSynchronous;
 
-    Failovers(World world) {
+    Failovers(SimWorld world) {
         this.world = world;
-        String prefix = new ClusterKeys(World.NAMESPACE, World.SCOPE).prefix().text();
+        String prefix = new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE).prefix().text();
         this.syncKey = Bytes.utf8(prefix + "sync");
         world.etcd().watch(this::noteRequests);
     }
@@ -61,8 +62,8 @@ final class Failovers {
 
     /// What a `status` key says of how far its leader was; zero where it says nothing.
     static long position(@Nullable Bytes status) {
-        ClusterStatus said = status == null ? null : StatusCodec.decode(status);
-        return said == null ? 0 : said.optime().value();
+        ClusterStatus reported = status == null ? null : StatusCodec.decode(status);
+        return reported == null ? 0 : reported.optime().value();
     }
 
     /// A server has become primary.
@@ -73,7 +74,7 @@ final class Failovers {
         Branch parent = branch.parent;
         if (parent == null || branch.forkLsn != node.instance().flushedLsn()) {
             // The first of its cluster, or one that goes on where it was.
-            world.switchovers().goesOn(branch);
+            world.switchovers().continues(branch);
             return;
         }
         long lost = Math.max(0, parent.acknowledgedLsn() - branch.forkLsn);
@@ -89,7 +90,7 @@ final class Failovers {
         }
         long bound = world.settings().maximumLag();
         // Who has read it goes by it still.
-        long published = isDeleted ? Math.min(publishedLsn, node.toldLsn()) : publishedLsn;
+        long published = isDeleted ? Math.min(publishedLsn, node.publishedLsn()) : publishedLsn;
         if (published - branch.forkLsn > bound) {
             world.violation(
                     Violation.Kind.PROMOTED_TOO_FAR_BEHIND,

@@ -135,10 +135,10 @@ final class FailsafeOverrideSimulationTest {
 
     private static final class Cluster {
 
-        private final World world;
+        private final SimWorld world;
         private int missing;
 
-        Cluster(World world) {
+        Cluster(SimWorld world) {
             this.world = world;
         }
 
@@ -179,7 +179,9 @@ final class FailsafeOverrideSimulationTest {
 
         void failOver(@Nullable Timeline formerPrimaryOff) {
             world.report().fault(FaultKind.ANOTHER_LEADER_ASKED);
-            var options = new FailoverRequest.Options(StopOptions.DEFAULT, false, formerPrimaryOff);
+            var options =
+                    new FailoverRequest.FailoverOptions(
+                            StopOptions.DEFAULT, false, formerPrimaryOff);
             world.request(RequestCodec.encode(null, missing().name(), null, options).text());
         }
     }

@@ -4,7 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.lease.LeaseTiming;
-import io.tamada.core.order.Order;
+import io.tamada.core.order.ServerRequest;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -20,12 +20,12 @@ final class Faults {
     /// minute that is left to the leader.
     private static final long PAUSE_OVERDUE = 100 * SECOND;
 
-    private final World world;
+    private final SimWorld world;
     private final SplittableRandom random;
     private boolean active;
     private int spell;
 
-    Faults(World world, SplittableRandom random) {
+    Faults(SimWorld world, SplittableRandom random) {
         this.world = world;
         this.random = random;
     }
@@ -59,7 +59,7 @@ final class Faults {
     void end() {
         active = false;
         spell++;
-        world.changeWeather(Weather.CALM);
+        world.changeWeather(FaultRates.CALM);
         world.network().healAll();
         world.archive().breakDown(false);
         if (!world.etcd().hasLeader()) {
@@ -70,7 +70,7 @@ final class Faults {
                 world.etcdRestores() > 0
                         || world.report().faults.containsKey(FaultKind.CONFIG_KEY_DELETED);
         // What commits were promised under is not changed while a store is doubted.
-        Settings settings = world.options().cluster().settings();
+        JsonSettings settings = world.options().cluster().settings();
         world.configure(settings.synchronous(world.settings().synchronous()), lost);
         if (world.etcdRestores() > 0) {
             world.forgetFailsafe();
@@ -106,7 +106,7 @@ final class Faults {
         world.trace().line("fault", kind.toString(), node.name());
         switch (kind) {
             case AGENT_CRASH -> {
-                Agent agent = node.agent();
+                SimAgent agent = node.agent();
                 LeaderKey key = agent == null ? null : agent.keyToRelease();
                 node.killAgent();
                 SplittableRandom own = new SplittableRandom(world.nowNanos());
@@ -120,7 +120,7 @@ final class Faults {
                 later(pause(), node::unpauseAgent);
             }
             case AGENT_SHUTDOWN -> {
-                Agent agent = node.agent();
+                SimAgent agent = node.agent();
                 if (agent != null) {
                     agent.requestShutdown();
                 }
@@ -226,8 +226,8 @@ final class Faults {
                     world.operator().delete(Objects.requireNonNull(keyDeletedBy(kind, node)));
             case OPERATION_HANGS -> {
                 Hang hang = node.instance().hang();
-                hang.strikeNext(random.nextInt(3) == 0 ? Hang.FOR_EVER : upTo(300 * SECOND));
-                later(upTo(4 * ttl()), () -> hang.strikeNext(0));
+                hang.hangNext(random.nextInt(3) == 0 ? Hang.FOR_EVER : upTo(300 * SECOND));
+                later(upTo(4 * ttl()), () -> hang.hangNext(0));
             }
             case ARCHIVE_BROKEN -> {
                 world.archive().breakDown(true);
@@ -236,11 +236,11 @@ final class Faults {
             case SWITCHOVER_SCHEDULED ->
                     askForAnotherLeader(node.clock().wallTimeIn(upTo(2 * ttl())));
             case RESTART_ORDERED -> {
-                Duration patience = random.nextBoolean() ? null : Duration.ofSeconds(5);
-                order(node, kind, new Order.Restart(patience));
+                Duration timeout = random.nextBoolean() ? null : Duration.ofSeconds(5);
+                submitRequest(node, kind, new ServerRequest.Restart(timeout));
             }
             case REINITIALIZE_ORDERED ->
-                    order(node, kind, new Order.Reinitialize(random.nextBoolean()));
+                    submitRequest(node, kind, new ServerRequest.Reinitialize(random.nextBoolean()));
             case TAGS_CHANGED -> node.retag(Tagging.draw(random, world.nodes().size()));
             case REQUEST_WITHDRAWN -> {
                 askForAnotherLeader();
@@ -297,10 +297,13 @@ final class Faults {
     }
 
     /// Somebody asks the node's API, which takes one order at a time.
-    private void order(Node node, FaultKind kind, Order order) {
-        Agent agent = node.agent();
-        boolean refused = order instanceof Order.Reinitialize && node.instance().mayBePrimary();
-        if (agent != null && !refused && agent.orders().place(order, node.clock().now()) != null) {
+    private void submitRequest(Node node, FaultKind kind, ServerRequest request) {
+        SimAgent agent = node.agent();
+        boolean refused =
+                request instanceof ServerRequest.Reinitialize && node.instance().mayBePrimary();
+        if (agent != null
+                && !refused
+                && agent.serverRequests().submit(request, node.clock().now()) != null) {
             world.report().fault(kind);
             agent.wake();
         }
@@ -410,12 +413,12 @@ final class Faults {
 
     /// Never from or to a cluster without synchronous mode: its promise would begin or end there.
     private void changeSynchronous() {
-        ClusterConfig.Synchronous now = world.settings().synchronous();
+        ClusterConfig.SyncSettings now = world.settings().synchronous();
         if (now.isOn()) {
             world.configure(
                     world.settings()
                             .synchronous(
-                                    new ClusterConfig.Synchronous(
+                                    new ClusterConfig.SyncSettings(
                                             upTo(2) == 0
                                                     ? SynchronousMode.ON
                                                     : SynchronousMode.QUORUM,

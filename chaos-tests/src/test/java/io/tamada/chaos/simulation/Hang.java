@@ -6,27 +6,27 @@ final class Hang {
 
     static final long FOR_EVER = Long.MAX_VALUE;
 
-    private final World world;
+    private final SimWorld world;
     private final String name;
     private long pendingNanos;
     private boolean hanging;
     private long sinceNanos;
     private long number;
 
-    Hang(World world, String name) {
+    Hang(SimWorld world, String name) {
         this.world = world;
         this.name = name;
     }
 
     /// The next thing that would end hangs for so long.
-    void strikeNext(long nanos) {
+    void hangNext(long nanos) {
         pendingNanos = nanos;
     }
 
     /// Runs what ends something, now or when it has ceased to hang.
     ///
     /// @param what for people.
-    void end(Machine machine, String what, Runnable action) {
+    void end(SimMachine machine, String what, Runnable action) {
         long lasts = pendingNanos;
         pendingNanos = 0;
         if (lasts == 0) {

@@ -1,6 +1,6 @@
 package io.tamada.chaos.simulation;
 
-import io.tamada.core.failsafe.FailsafeBoard;
+import io.tamada.core.failsafe.FailsafeState;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.ClusterKeys;
@@ -16,7 +16,7 @@ final class Invariants {
 
     private static final long CLOCK_GRAIN_NANOS = 1_000_000;
 
-    private final World world;
+    private final SimWorld world;
     private final Bytes leaderKey;
     private final Excuses excuses;
     private @Nullable String leader;
@@ -40,16 +40,16 @@ final class Invariants {
     /// Until when each node was last entitled to lead, whatever it has taken back since.
     private final long[] grantedUntilNanos;
 
-    private final @Nullable Agent[] lastLeading;
+    private final @Nullable SimAgent[] lastLeading;
 
-    Invariants(World world) {
+    Invariants(SimWorld world) {
         this.world = world;
         lastTermUntilNanos = new long[world.options().cluster().nodes()];
         Arrays.fill(lastTermUntilNanos, Long.MIN_VALUE / 2);
         grantedUntilNanos = lastTermUntilNanos.clone();
-        lastLeading = new Agent[lastTermUntilNanos.length];
+        lastLeading = new SimAgent[lastTermUntilNanos.length];
         this.leaderKey =
-                Bytes.utf8(new ClusterKeys(World.NAMESPACE, World.SCOPE).prefix() + "leader");
+                Bytes.utf8(new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE).prefix() + "leader");
         this.excuses = new Excuses(world);
         this.failovers = new Failovers(world);
         this.servers = new SimInstance.Server[world.nodes().size()];
@@ -140,7 +140,7 @@ final class Invariants {
             }
             excuses.measure(node, writes && !holdsKey(node) ? excuse : Excuse.NONE);
             checkDeadline(node);
-            Agent agent = node.agent();
+            SimAgent agent = node.agent();
             if (agent != null && agent.answersAsPrimary()) {
                 primaryAnswers++;
                 if (node.instance().server() == SimInstance.Server.STANDBY) {
@@ -174,7 +174,7 @@ final class Invariants {
 
     /// An agent that believes longer than etcd does may be overtaken while it believes.
     private void checkDeadline(Node node) {
-        Agent agent = node.agent();
+        SimAgent agent = node.agent();
         WriteDeadline.Term term = agent == null ? null : agent.deadline().current();
         KeyValue key = world.etcd().peek(leaderKey);
         if (term == null
@@ -206,13 +206,13 @@ final class Invariants {
             return false;
         }
         if (leaderRestored) {
-            return (leader == null || isConsenting(leader, node))
+            return (leader == null || hasAcknowledgedFailsafe(leader, node))
                     && world.nowNanos() < grantedUntilNanos[node.index()];
         }
         if (leader != null) {
             return false;
         }
-        Agent agent = node.agent();
+        SimAgent agent = node.agent();
         if (agent != null && agent.deadline().current() != null) {
             return agent.deadline().covers(node.clock().now());
         }
@@ -221,18 +221,19 @@ final class Invariants {
 
     /// Whether the one whom a restored key names cannot lead by it, as it has consented to `node`.
     /// An agent that has ended, or is as young as a consent of its former life, leads no more.
-    private boolean isConsenting(String named, Node node) {
+    private boolean hasAcknowledgedFailsafe(String named, Node node) {
         Node other = world.node(new MemberName(named));
-        Agent agent = other.agent();
+        SimAgent agent = other.agent();
         if (agent == null || world.nowNanos() - agent.startedAtNanos() < world.longestTtlNanos()) {
             return true;
         }
-        FailsafeBoard.Promise promise = agent.consent().promise(other.clock().now());
+        FailsafeState.Acknowledgement promise =
+                agent.failsafeState().acknowledgement(other.clock().now());
         return promise != null && promise.leader().value().equals(node.name());
     }
 
     private void noteTerm(Node node) {
-        Agent agent = node.agent();
+        SimAgent agent = node.agent();
         WriteDeadline.Term term = agent == null ? null : agent.deadline().current();
         int i = node.index();
         if (term != null) {
@@ -282,7 +283,7 @@ final class Invariants {
     }
 
     /// One primary, which leads, and everybody else streams from it.
-    boolean isWhole() {
+    boolean isHealthy() {
         SimInstance primary = null;
         for (Node node : world.nodes()) {
             if (node.instance().acceptsWrites()) {
@@ -295,7 +296,7 @@ final class Invariants {
         if (primary == null
                 || world.isAsked()
                 || (world.options().cluster().useSlots()
-                        && !primary.hasSlot(Settings.PERMANENT_SLOT))) {
+                        && !primary.hasSlot(JsonSettings.PERMANENT_SLOT))) {
             return false;
         }
         for (Node node : world.nodes()) {

@@ -38,7 +38,7 @@ final class LateSync {
                                             (Duration) arguments[2]);
                                 }
                                 Object answer = method.invoke(real, arguments);
-                                return answer instanceof ClusterStore.ReadOutcome.View view
+                                return answer instanceof ClusterStore.ReadResult.View view
                                         ? late.shown(view)
                                         : answer;
                             } catch (InvocationTargetException failed) {
@@ -51,13 +51,13 @@ final class LateSync {
         if (wanted.standbys().isEmpty() && seenRevision != 0) {
             pending = wanted;
             readings = 0;
-            return new ClusterStore.WriteOutcome.Done();
+            return new ClusterStore.WriteResult.Done();
         }
         pending = null;
         return real.writeSync(wanted, seenRevision, timeout);
     }
 
-    private ClusterStore.ReadOutcome.View shown(ClusterStore.ReadOutcome.View real) {
+    private ClusterStore.ReadResult.View shown(ClusterStore.ReadResult.View real) {
         ClusterView view = real.view();
         SyncState state = pending;
         if (state == null || !real.holdsLeaderKey()) {
@@ -68,7 +68,7 @@ final class LateSync {
             pending = null;
             this.real.writeSync(state, view.syncRevision(), Duration.ofSeconds(1));
         }
-        return new ClusterStore.ReadOutcome.View(
+        return new ClusterStore.ReadResult.View(
                 view.withSync(state), real.holdsLeaderKey(), real.holdsInitialization());
     }
 }

@@ -4,12 +4,12 @@ package io.tamada.chaos.simulation;
 /// pause, for as long as nobody has had the time to take it back.
 final class Maintenance {
 
-    private final World world;
+    private final SimWorld world;
     private boolean inHand;
     private boolean heardOfTheEnd;
     private long resumedAtNanos;
 
-    Maintenance(World world) {
+    Maintenance(SimWorld world) {
         this.world = world;
     }
 
@@ -25,7 +25,7 @@ final class Maintenance {
 
     /// The agent has done what it wanted to do in this turn. Who is stopped between hearing of the
     /// end and that has told no guard anything.
-    void turnEnds() {
+    void cycleEnds() {
         if (heardOfTheEnd) {
             heardOfTheEnd = false;
             resumedAtNanos = world.nowNanos();
@@ -37,7 +37,7 @@ final class Maintenance {
     void agentStarts() {
         if (inHand) {
             seen(false);
-            turnEnds();
+            cycleEnds();
         }
     }
 

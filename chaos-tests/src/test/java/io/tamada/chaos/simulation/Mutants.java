@@ -11,7 +11,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -27,7 +27,7 @@ final class Mutants {
 
     private Mutants() {}
 
-    static ClusterStore store(World world, TimeSource time, ClusterStore real) {
+    static ClusterStore store(SimWorld world, TimeSource time, ClusterStore real) {
         if (world.mutation() == Mutation.SYNC_SHRUNK_BEFORE_PUBLISHED) {
             return LateSync.over(real);
         }
@@ -55,22 +55,22 @@ final class Mutants {
                             try {
                                 if (mutation == Mutation.TIMELINE_UNCLAIMED) {
                                     return method.getName().equals("claimTimeline")
-                                            ? new ClusterStore.WriteOutcome.Done()
+                                            ? new ClusterStore.WriteResult.Done()
                                             : method.invoke(real, arguments);
                                 }
-                                Object outcome = method.invoke(real, arguments);
+                                Object result = method.invoke(real, arguments);
                                 if (change == null) {
-                                    return lateDeadline(outcome, time);
+                                    return lateDeadline(result, time);
                                 }
-                                return outcome
+                                return result
                                                 instanceof
-                                                ClusterStore.ReadOutcome.View(
+                                                ClusterStore.ReadResult.View(
                                                         ClusterView view,
                                                         boolean holds,
                                                         boolean claim)
-                                        ? new ClusterStore.ReadOutcome.View(
+                                        ? new ClusterStore.ReadResult.View(
                                                 change.of(view), holds, claim)
-                                        : outcome;
+                                        : result;
                             } catch (InvocationTargetException failed) {
                                 throw failed.getCause() == null ? failed : failed.getCause();
                             }
@@ -88,7 +88,7 @@ final class Mutants {
                             String name = method.getName();
                             if (last.containsKey("releaseLeadership")
                                     && name.equals("renewLeadership")) {
-                                return new ClusterStore.RenewOutcome.Renewed(
+                                return new ClusterStore.RenewResult.Renewed(
                                         time.now(), (Duration) arguments[0]);
                             }
                             if (!last.containsKey("releaseLeadership") || !name.equals("read")) {
@@ -140,11 +140,11 @@ final class Mutants {
         private static final long YOUNG_NANOS = 20_000_000_000L;
         private static final long BEYOND_EVERYTHING = 1L << 60;
 
-        private final World world;
+        private final SimWorld world;
         private Timeline newest = Timeline.FIRST;
         private long seenAtNanos;
 
-        TimelinesUnread(World world) {
+        TimelinesUnread(SimWorld world) {
             this.world = world;
         }
 
@@ -185,25 +185,25 @@ final class Mutants {
         }
     }
 
-    private static Object lateDeadline(Object outcome, TimeSource time) {
-        return switch (outcome) {
-            case ClusterStore.RenewOutcome.Renewed(_, Duration ttl) ->
-                    new ClusterStore.RenewOutcome.Renewed(time.now(), ttl);
-            case ClusterStore.AcquireOutcome.Acquired(_, Duration ttl) ->
-                    new ClusterStore.AcquireOutcome.Acquired(time.now(), ttl);
-            default -> outcome;
+    private static Object lateDeadline(Object result, TimeSource time) {
+        return switch (result) {
+            case ClusterStore.RenewResult.Renewed(_, Duration ttl) ->
+                    new ClusterStore.RenewResult.Renewed(time.now(), ttl);
+            case ClusterStore.AcquireResult.Acquired(_, Duration ttl) ->
+                    new ClusterStore.AcquireResult.Acquired(time.now(), ttl);
+            default -> result;
         };
     }
 
-    static MemberTags tags(World world, MemberTags real) {
+    static MemberTags tags(SimWorld world, MemberTags real) {
         return world.mutation() == Mutation.TAGS_UNREAD ? Tagging.harmless(real) : real;
     }
 
-    static Settings settings(World world, Settings real) {
+    static JsonSettings settings(SimWorld world, JsonSettings real) {
         return world.mutation() == Mutation.LAG_UNCHECKED ? real.allowing(1L << 40) : real;
     }
 
-    static EtcdKv kv(World world, EtcdKv real) {
+    static EtcdKv kv(SimWorld world, EtcdKv real) {
         return world.mutation() == Mutation.KEEPALIVE_BELIEVED ? new Credulous(real) : real;
     }
 
@@ -218,35 +218,35 @@ final class Mutants {
         }
 
         @Override
-        public KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
-            KvReply<RangeAnswer> reply = real.range(range, timeout);
-            if (reply instanceof KvReply.Answered<RangeAnswer>(RangeAnswer answer)) {
+        public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
+            KvResult<RangeResult> response = real.range(range, timeout);
+            if (response instanceof KvResult.Answered<RangeResult>(RangeResult answer)) {
                 if (term == 0) {
                     term = answer.header().raftTerm();
                 }
-                return new KvReply.Answered<>(
-                        new RangeAnswer(inTerm(answer.header()), answer.kvs()));
+                return new KvResult.Answered<>(
+                        new RangeResult(inTerm(answer.header()), answer.kvs()));
             }
-            return reply;
+            return response;
         }
 
         @Override
-        public KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+        public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
             return real.txn(txn, timeout);
         }
 
         @Override
-        public KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+        public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
             return real.leaseGrant(ttlSeconds, timeout);
         }
 
         @Override
-        public KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout) {
-            KvReply<KeepAliveAnswer> reply = real.leaseKeepAliveOnce(leaseId, timeout);
-            return reply instanceof KvReply.Answered<KeepAliveAnswer>(KeepAliveAnswer answer)
-                    ? new KvReply.Answered<>(
-                            new KeepAliveAnswer(inTerm(answer.header()), answer.ttlSeconds()))
-                    : reply;
+        public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+            KvResult<LeaseRenewal> response = real.leaseKeepAliveOnce(leaseId, timeout);
+            return response instanceof KvResult.Answered<LeaseRenewal>(LeaseRenewal answer)
+                    ? new KvResult.Answered<>(
+                            new LeaseRenewal(inTerm(answer.header()), answer.ttlSeconds()))
+                    : response;
         }
 
         private Header inTerm(Header header) {

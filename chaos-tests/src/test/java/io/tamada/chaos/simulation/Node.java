@@ -16,15 +16,15 @@ final class Node {
     private static final long OPERATOR_PAUSE = 10 * SECOND;
 
     private final int index;
-    private final World world;
+    private final SimWorld world;
     private final SimClock clock;
     private final SplittableRandom random;
-    private final Machine machine;
+    private final SimMachine machine;
     private final SimInstance instance;
     private final Maintenance maintenance;
     private MemberTags tags;
     private long tagsChangedAtNanos;
-    private @Nullable Agent agent;
+    private @Nullable SimAgent agent;
     private @Nullable SimGuard guard;
     private long guardStartedAtNanos;
     private boolean guardIsBroken;
@@ -32,7 +32,7 @@ final class Node {
     private @Nullable ClusterRecord record;
     private long agentResumedAtNanos = Long.MIN_VALUE;
     private @Nullable Bytes lastSync;
-    private long toldLsn;
+    private long publishedLsn;
 
     /// The record of synchronous mode as this node last read it; null before that.
     @Nullable Bytes lastSync() {
@@ -44,22 +44,22 @@ final class Node {
     }
 
     /// How far the leader was as the present agent last read it; zero before that.
-    long toldLsn() {
-        return toldLsn;
+    long publishedLsn() {
+        return publishedLsn;
     }
 
     void readPosition(long lsn) {
-        toldLsn = lsn;
+        publishedLsn = lsn;
     }
 
-    Node(int index, World world, SimClock clock, SplittableRandom random) {
+    Node(int index, SimWorld world, SimClock clock, SplittableRandom random) {
         this.index = index;
         this.world = world;
         this.clock = clock;
         this.random = random;
         this.maintenance = new Maintenance(world);
         this.tags = world.options().cluster().tags(index);
-        this.machine = new Machine(world.scheduler(), this::machineChanged);
+        this.machine = new SimMachine(world.scheduler(), this::machineChanged);
         this.instance =
                 new SimInstance(index, new MemberName(name()), world, machine, random.split());
         instance.onChange(this::serverChanged);
@@ -114,7 +114,7 @@ final class Node {
         return clock;
     }
 
-    Machine machine() {
+    SimMachine machine() {
         return machine;
     }
 
@@ -131,7 +131,7 @@ final class Node {
         record = written;
     }
 
-    @Nullable Agent agent() {
+    @Nullable SimAgent agent() {
         return agent;
     }
 
@@ -141,9 +141,9 @@ final class Node {
 
     void startAgent() {
         if (agent == null && machine.isUp()) {
-            Agent next = new Agent(world, this, random.split());
+            SimAgent next = new SimAgent(world, this, random.split());
             agent = next;
-            toldLsn = 0;
+            publishedLsn = 0;
             maintenance.agentStarts();
             world.touchAfter(Excuses.adoptionBound());
             next.start();
@@ -243,7 +243,7 @@ final class Node {
     /// The agent has ended by itself: its supervisor starts it again. Where it refuses a
     /// directory of another cluster, an operator has to clear it away first.
     void agentExited(int code, @Nullable RuleId rule) {
-        Agent ended = agent;
+        SimAgent ended = agent;
         agent = null;
         world.touch();
         world.report().agentExits++;

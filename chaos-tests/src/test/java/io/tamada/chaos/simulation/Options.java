@@ -12,13 +12,13 @@ import java.util.SplittableRandom;
 
 /// What one run is like, drawn from its seed: the cluster, how fast things are, and what goes
 /// wrong. Leaving out some faults altogether lets the others go deeper.
-record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
+record Options(Cluster cluster, SimTimings pace, Course course, FaultRates weather) {
 
     private static final long SECOND = 1_000_000_000;
     private static final long QUIET_BETWEEN_FAULTS = 120 * SECOND;
 
     /// The rules pause up to a minute after failures in a row.
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(60);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(60);
 
     private static final int[] NODE_COUNTS = {3, 3, 3, 5, 2};
     private static final double[] DRIFTS = {0, 50, 500, 5_000};
@@ -33,11 +33,11 @@ record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
     private static final Archive.Kind[] ARCHIVES = {
         Archive.Kind.NONE, Archive.Kind.NEAR, Archive.Kind.LAGGING
     };
-    private static final FencingStatus.Mode[] GUARDS = {
-        FencingStatus.Mode.AUTOMATIC,
-        FencingStatus.Mode.AUTOMATIC,
-        FencingStatus.Mode.REQUIRED,
-        FencingStatus.Mode.OFF
+    private static final FencingStatus.FencingMode[] GUARDS = {
+        FencingStatus.FencingMode.AUTOMATIC,
+        FencingStatus.FencingMode.AUTOMATIC,
+        FencingStatus.FencingMode.REQUIRED,
+        FencingStatus.FencingMode.OFF
     };
 
     /// What is to be run, and how it is set up.
@@ -46,7 +46,7 @@ record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
             LeaseTiming timing,
             Tagging tagging,
             long tagSeed,
-            FencingStatus.Mode guard,
+            FencingStatus.FencingMode guard,
             double driftPartsPerMillion,
             long maximumLag,
             boolean checkTimeline,
@@ -64,18 +64,18 @@ record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
         }
 
         boolean isGuarded() {
-            return guard != FencingStatus.Mode.OFF;
+            return guard != FencingStatus.FencingMode.OFF;
         }
 
-        Settings settings() {
-            return new Settings(
+        JsonSettings settings() {
+            return new JsonSettings(
                     timing,
                     maximumLag,
                     primaryStartTimeoutSeconds,
                     checkTimeline,
                     removeOnRewindFailure,
-                    new ClusterConfig.Synchronous(synchronousMode, strict, syncNodes, -1),
-                    Settings.Pause.NONE,
+                    new ClusterConfig.SyncSettings(synchronousMode, strict, syncNodes, -1),
+                    JsonSettings.Pause.NONE,
                     failsafe,
                     useSlots);
         }
@@ -112,9 +112,9 @@ record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
         Pattern pattern = Pattern.values()[random.nextInt(Pattern.values().length)];
         return new Options(
                 cluster(random.split(), pattern),
-                Pace.draw(random.split(), pattern.writeSlowness),
+                SimTimings.draw(random.split(), pattern.writeSlowness),
                 course(random.split(), pattern),
-                Weather.draw(random.split()));
+                FaultRates.draw(random.split()));
     }
 
     private static Cluster cluster(SplittableRandom random, Pattern pattern) {
@@ -210,7 +210,7 @@ record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
                 cluster,
                 pace,
                 new Course(10 * QUIET_BETWEEN_FAULTS, QUIET_BETWEEN_FAULTS, faults, 0),
-                Weather.CALM);
+                FaultRates.CALM);
     }
 
     long ttlNanos() {
@@ -219,7 +219,11 @@ record Options(Cluster cluster, Pace pace, Course course, Weather weather) {
 
     /// From healing to one primary with everybody streaming from it.
     Duration livenessBound() {
-        return cluster.timing.ttl().multipliedBy(10).plus(LONGEST_PAUSE).plus(Settings.PATIENCE);
+        return cluster.timing
+                .ttl()
+                .multipliedBy(10)
+                .plus(MAX_RETRY_DELAY)
+                .plus(JsonSettings.TIMEOUT);
     }
 
     /// One option a line, for the head of a failure.

@@ -27,13 +27,13 @@ final class RunReport {
     long acknowledgedWhileExcused;
 
     /// By a primary without a key in etcd, which the others have consented to.
-    long acknowledgedByConsent;
+    long acknowledgedInFailsafe;
 
     /// Those of them that synchronous mode has promised to keep.
-    long promisedByConsent;
+    long promisedInFailsafe;
 
-    long deadmanQuits;
-    long deadmanKills;
+    long fencingThreadQuits;
+    long fencingThreadKills;
     long guardQuits;
     long guardKills;
     long agentExits;
@@ -97,11 +97,11 @@ final class RunReport {
         switchoversWithLoss += other.switchoversWithLoss;
         greatestLossBytes = Math.max(greatestLossBytes, other.greatestLossBytes);
         acknowledgedWhileExcused += other.acknowledgedWhileExcused;
-        acknowledgedByConsent += other.acknowledgedByConsent;
-        promisedByConsent += other.promisedByConsent;
+        acknowledgedInFailsafe += other.acknowledgedInFailsafe;
+        promisedInFailsafe += other.promisedInFailsafe;
         other.overlaps.forEach((excuse, count) -> overlaps.merge(excuse, count, Long::sum));
-        deadmanQuits += other.deadmanQuits;
-        deadmanKills += other.deadmanKills;
+        fencingThreadQuits += other.fencingThreadQuits;
+        fencingThreadKills += other.fencingThreadKills;
         guardQuits += other.guardQuits;
         guardKills += other.guardKills;
         other.longestExcuses.forEach(this::excused);
@@ -163,11 +163,11 @@ final class RunReport {
         line(
                 text,
                 "by consent",
-                acknowledgedByConsent
+                acknowledgedInFailsafe
                         + " transactions acknowledged without a key in etcd, "
-                        + promisedByConsent
+                        + promisedInFailsafe
                         + " of them in synchronous mode");
-        line(text, "deadman", deadmanQuits + " quits, " + deadmanKills + " kills");
+        line(text, "deadman", fencingThreadQuits + " quits, " + fencingThreadKills + " kills");
         line(text, "guard", guardQuits + " quits, " + guardKills + " kills");
         line(
                 text,

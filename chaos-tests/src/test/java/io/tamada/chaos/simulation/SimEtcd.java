@@ -1,17 +1,17 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv.GrantAnswer;
+import io.tamada.dcs.kv.EtcdKv.GrantResult;
 import io.tamada.dcs.kv.EtcdKv.Header;
-import io.tamada.dcs.kv.EtcdKv.KeepAliveAnswer;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.LeaseRenewal;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
-import io.tamada.dcs.kv.KvReply.Answered;
-import io.tamada.dcs.kv.KvReply.Cause;
-import io.tamada.dcs.kv.KvReply.NotApplied;
+import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.KvResult.Answered;
+import io.tamada.dcs.kv.KvResult.NotApplied;
+import io.tamada.dcs.kv.KvResult.NotAppliedCause;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -59,9 +59,9 @@ final class SimEtcd {
 
     /// Thrown inside a transaction only, to undo it.
     private static final class Rejected extends RuntimeException {
-        final Cause rejection;
+        final NotAppliedCause rejection;
 
-        Rejected(Cause rejection, String reason) {
+        Rejected(NotAppliedCause rejection, String reason) {
             super(reason, null, false, false);
             this.rejection = rejection;
         }
@@ -169,11 +169,11 @@ final class SimEtcd {
         announce(changed);
     }
 
-    RangeAnswer range(KeyRange range) {
-        return new RangeAnswer(header(), read(range));
+    RangeResult range(KeyRange range) {
+        return new RangeResult(header(), read(range));
     }
 
-    KvReply<TxnAnswer> txn(Txn txn) {
+    KvResult<TxnResult> txn(Txn txn) {
         Map<Bytes, KeyValue> before = isSingle(txn) ? null : new TreeMap<>(keys);
         List<Change> changed = new ArrayList<>();
         try {
@@ -182,7 +182,7 @@ final class SimEtcd {
             if (!changed.isEmpty()) {
                 revision = writing;
             }
-            TxnAnswer answer = new TxnAnswer(header(), ran.succeeded, ran.responses);
+            TxnResult answer = new TxnResult(header(), ran.succeeded, ran.responses);
             announce(changed);
             return new Answered<>(answer);
         } catch (Rejected rejected) {
@@ -202,34 +202,34 @@ final class SimEtcd {
                 && txn.otherwise().stream().noneMatch(op -> op instanceof Op.Nested);
     }
 
-    GrantAnswer grant(long ttlSeconds) {
+    GrantResult grant(long ttlSeconds) {
         Lease lease = new Lease(Math.max(MINIMUM_TTL_SECONDS, ttlSeconds));
         refresh(lease);
         leases.put(++lastLeaseId, lease);
         everGranted.put(lastLeaseId, lease.ttlSeconds);
-        return new GrantAnswer(header(), lastLeaseId, lease.ttlSeconds);
+        return new GrantResult(header(), lastLeaseId, lease.ttlSeconds);
     }
 
-    KeepAliveAnswer keepAlive(long leaseId) {
+    LeaseRenewal keepAlive(long leaseId) {
         Lease lease = leases.get(leaseId);
         if (lease == null || lease.expiresAtNanos <= scheduler.nowNanos()) {
-            return new KeepAliveAnswer(header(), 0);
+            return new LeaseRenewal(header(), 0);
         }
         refresh(lease);
-        return new KeepAliveAnswer(header(), lease.ttlSeconds);
+        return new LeaseRenewal(header(), lease.ttlSeconds);
     }
 
     /// What a deposed leader answers from its stale memory, in its old term, without renewing
     /// anything (etcd issue 15247).
-    KeepAliveAnswer staleKeepAlive(long leaseId, Deposed by) {
+    LeaseRenewal staleKeepAlive(long leaseId, Deposed by) {
         Long ttlSeconds = everGranted.get(leaseId);
         Header stale = new Header(CLUSTER_ID, by.member, revision, by.raftTerm);
-        return new KeepAliveAnswer(stale, ttlSeconds == null ? 0 : ttlSeconds);
+        return new LeaseRenewal(stale, ttlSeconds == null ? 0 : ttlSeconds);
     }
 
     /// What a reading without quorum would get from it.
-    RangeAnswer staleRange(KeyRange range, Deposed by) {
-        return new RangeAnswer(
+    RangeResult staleRange(KeyRange range, Deposed by) {
+        return new RangeResult(
                 new Header(CLUSTER_ID, by.member, revision, by.raftTerm), read(by.memory, range));
     }
 
@@ -262,11 +262,13 @@ final class SimEtcd {
         return switch (op) {
             case Op.Put(Bytes key, Bytes value, long leaseId) -> {
                 if (leaseId != 0 && !leases.containsKey(leaseId)) {
-                    throw new Rejected(Cause.LEASE_NOT_FOUND, "requested lease not found");
+                    throw new Rejected(
+                            NotAppliedCause.LEASE_NOT_FOUND, "requested lease not found");
                 }
                 for (Change change : changed) {
                     if (change.key.equals(key) && change.after != null) {
-                        throw new Rejected(Cause.REJECTED, "duplicate key given in txn request");
+                        throw new Rejected(
+                                NotAppliedCause.REJECTED, "duplicate key given in txn request");
                     }
                 }
                 KeyValue old = keys.get(key);

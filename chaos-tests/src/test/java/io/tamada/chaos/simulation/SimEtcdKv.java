@@ -2,11 +2,11 @@ package io.tamada.chaos.simulation;
 
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
-import io.tamada.dcs.kv.KvReply.Answered;
-import io.tamada.dcs.kv.KvReply.Cause;
-import io.tamada.dcs.kv.KvReply.NotApplied;
-import io.tamada.dcs.kv.KvReply.Unknown;
+import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.KvResult.Answered;
+import io.tamada.dcs.kv.KvResult.NotApplied;
+import io.tamada.dcs.kv.KvResult.NotAppliedCause;
+import io.tamada.dcs.kv.KvResult.Unknown;
 import io.tamada.dcs.kv.Txn;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -26,19 +26,19 @@ final class SimEtcdKv implements EtcdKv {
     private static final long LATE = 4 * SECOND;
     private static final long LATE_TTLS = 3;
     private static final long NO_LEADER_RETRY = 50 * MILLI;
-    private static final long NO_LEADER_PATIENCE = 4 * SECOND;
+    private static final long NO_LEADER_TIMEOUT = 4 * SECOND;
 
     private static final class Box<T> {
-        @Nullable KvReply<T> reply;
+        @Nullable KvResult<T> reply;
     }
 
-    private final World world;
+    private final SimWorld world;
     private final Node node;
-    private final Agent agent;
+    private final SimAgent agent;
     private final SplittableRandom random;
     private long member;
 
-    SimEtcdKv(World world, Node node, Agent agent, SplittableRandom random) {
+    SimEtcdKv(SimWorld world, Node node, SimAgent agent, SplittableRandom random) {
         this.world = world;
         this.node = node;
         this.agent = agent;
@@ -47,9 +47,9 @@ final class SimEtcdKv implements EtcdKv {
     }
 
     @Override
-    public KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
+    public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
         SimEtcd etcd = world.etcd();
-        KvReply<RangeAnswer> reply =
+        KvResult<RangeResult> response =
                 call(
                         "range",
                         timeout,
@@ -63,30 +63,30 @@ final class SimEtcdKv implements EtcdKv {
                                             ? etcd.staleRange(range, deposed)
                                             : etcd.range(range));
                         });
-        if (reply instanceof Answered<RangeAnswer>(RangeAnswer answer)) {
+        if (response instanceof Answered<RangeResult>(RangeResult answer)) {
             for (EtcdKv.KeyValue key : answer.kvs()) {
-                if (key.key().equals(Ledger.SYNC)) {
+                if (key.key().equals(SimLedger.SYNC)) {
                     node.readSync(key.value());
                 } else if (key.key().equals(Failovers.STATUS)) {
                     node.readPosition(Failovers.position(key.value()));
                 }
             }
         }
-        return reply;
+        return response;
     }
 
     @Override
-    public KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+    public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
         return call("txn", timeout, () -> world.etcd().txn(txn));
     }
 
     @Override
-    public KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+    public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
         return call("grant", timeout, () -> new Answered<>(world.etcd().grant(ttlSeconds)));
     }
 
     @Override
-    public KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+    public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
         SimEtcd etcd = world.etcd();
         return call(
                 "keepalive",
@@ -100,7 +100,7 @@ final class SimEtcdKv implements EtcdKv {
                 });
     }
 
-    private <T> KvReply<T> call(String what, Duration timeout, Supplier<KvReply<T>> apply) {
+    private <T> KvResult<T> call(String what, Duration timeout, Supplier<KvResult<T>> apply) {
         agent.stallMaybe();
         SimProcess process = agent.process();
         Box<T> box = new Box<>();
@@ -108,30 +108,30 @@ final class SimEtcdKv implements EtcdKv {
         int etcd = world.network().etcd();
         long there = world.network().delayNanos(node.index(), etcd);
         if (there != SimNetwork.LOST) {
-            long late = struck(world.weather().requestLate()) ? lateness() : 0;
+            long late = happens(world.weather().requestLate()) ? lateness() : 0;
             world.scheduler()
                     .after(
                             agent.moment() + there + late,
                             () -> arrive(what, apply, box, process, token, 0));
         }
         process.await(token, Math.max(MILLI, node.clock().trueNanosOf(timeout)));
-        KvReply<T> reply = box.reply;
-        if (reply == null) {
+        KvResult<T> response = box.reply;
+        if (response == null) {
             member = random.nextLong(MEMBERS);
             world.trace().line(node.name(), "etcd " + what, "no answer");
             return new Unknown<>("no answer within " + timeout.toMillis() + " ms");
         }
-        if (reply instanceof NotApplied<T>(Cause cause, String reason)) {
+        if (response instanceof NotApplied<T>(NotAppliedCause cause, String reason)) {
             member = random.nextLong(MEMBERS);
             world.trace().line(node.name(), "etcd " + what, cause + " " + reason);
         }
-        return reply;
+        return response;
     }
 
     /// The request reaches a member of etcd.
     private <T> void arrive(
             String what,
-            Supplier<KvReply<T>> apply,
+            Supplier<KvResult<T>> apply,
             Box<T> box,
             SimProcess process,
             long token,
@@ -155,11 +155,11 @@ final class SimEtcdKv implements EtcdKv {
         } else if (!etcd.hasLeader() || atDeposed) {
             if (random.nextBoolean()) {
                 answer(
-                        new NotApplied<>(Cause.UNREACHABLE, "etcdserver: no leader"),
+                        new NotApplied<>(NotAppliedCause.UNREACHABLE, "etcdserver: no leader"),
                         box,
                         process,
                         token);
-            } else if (waitedNanos < NO_LEADER_PATIENCE) {
+            } else if (waitedNanos < NO_LEADER_TIMEOUT) {
                 world.scheduler()
                         .after(
                                 NO_LEADER_RETRY,
@@ -173,23 +173,23 @@ final class SimEtcdKv implements EtcdKv {
                                                 waitedNanos + NO_LEADER_RETRY));
             }
         } else {
-            KvReply<T> reply = apply.get();
-            if (struck(world.weather().answerLost())) {
+            KvResult<T> response = apply.get();
+            if (happens(world.weather().answerLost())) {
                 world.trace().line(node.name(), "etcd " + what, "applied, the answer is lost");
             } else {
-                answer(reply, box, process, token);
+                answer(response, box, process, token);
             }
         }
     }
 
-    private <T> void answer(KvReply<T> reply, Box<T> box, SimProcess process, long token) {
+    private <T> void answer(KvResult<T> response, Box<T> box, SimProcess process, long token) {
         long back = world.network().delayNanos(world.network().etcd(), node.index());
         if (back != SimNetwork.LOST) {
             world.scheduler()
                     .after(
                             back,
                             () -> {
-                                box.reply = reply;
+                                box.reply = response;
                                 process.finish(token);
                             });
         }
@@ -202,7 +202,7 @@ final class SimEtcdKv implements EtcdKv {
                 random.nextBoolean() ? LATE : LATE_TTLS * world.options().ttlNanos());
     }
 
-    private boolean struck(int perThousand) {
+    private boolean happens(int perThousand) {
         return perThousand > 0 && random.nextInt(PER_THOUSAND) < perThousand;
     }
 }

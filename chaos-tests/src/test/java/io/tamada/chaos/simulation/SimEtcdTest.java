@@ -3,10 +3,10 @@ package io.tamada.chaos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -90,19 +90,19 @@ final class SimEtcdTest {
     void aTransactionWithAnUnknownLeaseLeavesNothingBehind() {
         long before = etcd.range(new KeyRange.Key(KEY)).header().revision();
         Bytes other = Bytes.utf8("/service/sim/config");
-        KvReply<TxnAnswer> reply =
+        KvResult<TxnResult> response =
                 etcd.txn(
                         new Txn(
                                 List.of(),
                                 List.of(new Op.Put(other, VALUE, 0), new Op.Put(KEY, VALUE, 99)),
                                 List.of()));
-        assertThat(reply)
+        assertThat(response)
                 .isInstanceOfSatisfying(
-                        KvReply.NotApplied.class,
+                        KvResult.NotApplied.class,
                         refused ->
                                 assertThat(refused.cause())
-                                        .isEqualTo(KvReply.Cause.LEASE_NOT_FOUND));
-        RangeAnswer after = etcd.range(new KeyRange.Prefix(Bytes.utf8("/")));
+                                        .isEqualTo(KvResult.NotAppliedCause.LEASE_NOT_FOUND));
+        RangeResult after = etcd.range(new KeyRange.Prefix(Bytes.utf8("/")));
         assertThat(after.kvs()).isEmpty();
         assertThat(after.header().revision()).isEqualTo(before);
     }
@@ -118,20 +118,20 @@ final class SimEtcdTest {
                         List.of(new Op.Put(other, VALUE, 0)),
                         List.of());
         etcd.txn(new Txn(List.of(), List.of(new Op.Delete(KEY)), List.of()));
-        KvReply<TxnAnswer> missed =
+        KvResult<TxnResult> missed =
                 etcd.txn(new Txn(List.of(), List.of(new Op.Nested(nested)), List.of()));
         assertThat(missed)
                 .isInstanceOfSatisfying(
-                        KvReply.Answered.class,
+                        KvResult.Answered.class,
                         answered ->
-                                assertThat(((TxnAnswer) answered.value()).responses().getFirst())
+                                assertThat(((TxnResult) answered.value()).responses().getFirst())
                                         .isEqualTo(new Txn.Response.NestedDone(false, List.of())));
         assertThat(etcd.peek(other)).isNull();
     }
 
     private void put(Bytes key, long lease) {
         assertThat(etcd.txn(new Txn(List.of(), List.of(new Op.Put(key, VALUE, lease)), List.of())))
-                .isInstanceOf(KvReply.Answered.class);
+                .isInstanceOf(KvResult.Answered.class);
     }
 
     private void pass(Duration duration) {

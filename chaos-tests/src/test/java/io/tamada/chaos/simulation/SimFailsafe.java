@@ -1,8 +1,8 @@
 package io.tamada.chaos.simulation;
 
-import io.tamada.core.failsafe.FailsafeAnswer;
-import io.tamada.core.failsafe.FailsafeBoard;
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
+import io.tamada.core.failsafe.FailsafeResponse;
+import io.tamada.core.failsafe.FailsafeState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.FailsafePeers;
 import java.time.Duration;
@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// `POST /failsafe` to the other agents, all at once.
 final class SimFailsafe implements FailsafePeers {
 
-    private final World world;
+    private final SimWorld world;
     private final Node node;
-    private final Agent agent;
+    private final SimAgent agent;
 
-    SimFailsafe(World world, Node node, Agent agent) {
+    SimFailsafe(SimWorld world, Node node, SimAgent agent) {
         this.world = world;
         this.node = node;
         this.agent = agent;
@@ -26,19 +26,19 @@ final class SimFailsafe implements FailsafePeers {
 
     private static final class Round {
         final List<String> names;
-        final @Nullable FailsafeAnswer[] answers;
+        final @Nullable FailsafeResponse[] answers;
         int missing;
 
         Round(SortedMap<String, String> members) {
             names = List.copyOf(members.keySet());
-            answers = new FailsafeAnswer[names.size()];
+            answers = new FailsafeResponse[names.size()];
             missing = names.size();
         }
     }
 
     @Override
-    public List<FailsafeAnswer> ask(
-            FailsafeCall call, SortedMap<String, String> members, Duration timeout) {
+    public List<FailsafeResponse> requestAcknowledgements(
+            FailsafeRequest call, SortedMap<String, String> members, Duration timeout) {
         agent.stallMaybe();
         SimProcess process = agent.process();
         Round round = new Round(members);
@@ -47,19 +47,20 @@ final class SimFailsafe implements FailsafePeers {
             send(call, i, round, process, token);
         }
         process.await(token, node.clock().trueNanosOf(timeout));
-        List<FailsafeAnswer> answers = new ArrayList<>();
+        List<FailsafeResponse> answers = new ArrayList<>();
         for (int i = 0; i < round.names.size(); i++) {
-            FailsafeAnswer answer = round.answers[i];
+            FailsafeResponse answer = round.answers[i];
             answers.add(
                     answer == null
-                            ? new FailsafeAnswer.Missing(round.names.get(i), "no answer")
+                            ? new FailsafeResponse.Missing(round.names.get(i), "no answer")
                             : answer);
         }
         world.trace().line(node.name(), "failsafe", answers.toString());
         return answers;
     }
 
-    private void send(FailsafeCall call, int place, Round round, SimProcess process, long token) {
+    private void send(
+            FailsafeRequest call, int place, Round round, SimProcess process, long token) {
         Node peer = world.node(new MemberName(round.names.get(place)));
         long there = world.network().delayNanos(node.index(), peer.index());
         if (there == SimNetwork.LOST) {
@@ -69,7 +70,7 @@ final class SimFailsafe implements FailsafePeers {
                 .after(
                         there,
                         () -> {
-                            FailsafeAnswer answer = answer(call, peer);
+                            FailsafeResponse answer = answer(call, peer);
                             long back = world.network().delayNanos(peer.index(), node.index());
                             if (answer != null && back != SimNetwork.LOST) {
                                 world.scheduler()
@@ -86,23 +87,24 @@ final class SimFailsafe implements FailsafePeers {
                         });
     }
 
-    private @Nullable FailsafeAnswer answer(FailsafeCall call, Node peer) {
-        Agent asked = peer.agent();
+    private @Nullable FailsafeResponse answer(FailsafeRequest call, Node peer) {
+        SimAgent asked = peer.agent();
         if (asked == null || asked.process().isStopped()) {
             return null;
         }
-        Agent.Health status = asked.health();
+        SimAgent.Health status = asked.health();
         if (status != null && !status.inRecovery()) {
-            return new FailsafeAnswer.Missing(peer.name(), "Running as a leader");
+            return new FailsafeResponse.Missing(peer.name(), "Running as a leader");
         }
         if (world.mutation() == Mutation.CONSENT_FORGOTTEN) {
-            return new FailsafeAnswer.Accepted(peer.name(), null);
+            return new FailsafeResponse.Accepted(peer.name(), null);
         }
-        FailsafeBoard.Reply reply = asked.consent().ask(call.leader(), peer.clock().now());
-        if (reply instanceof FailsafeBoard.Reply.Accepted(Duration ttl)) {
+        FailsafeState.AcknowledgementResult response =
+                asked.failsafeState().requestAcknowledgement(call.leader(), peer.clock().now());
+        if (response instanceof FailsafeState.AcknowledgementResult.Accepted(Duration ttl)) {
             asked.wake();
-            return new FailsafeAnswer.Accepted(peer.name(), ttl);
+            return new FailsafeResponse.Accepted(peer.name(), ttl);
         }
-        return new FailsafeAnswer.Missing(peer.name(), reply.toString());
+        return new FailsafeResponse.Missing(peer.name(), response.toString());
     }
 }

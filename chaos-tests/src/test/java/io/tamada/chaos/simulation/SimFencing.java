@@ -1,9 +1,9 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
-import io.tamada.core.fencing.FencingStatus.State;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
+import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.time.Monotonic;
@@ -19,20 +19,20 @@ final class SimFencing implements Fencing {
 
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;
-    private static final long PATIENCE_NANOS = 300 * MILLI;
-    private static final long REPAIR_EVERY_NANOS = 500 * MILLI;
+    private static final long TIMEOUT_NANOS = 300 * MILLI;
+    private static final long REPAIR_INTERVAL_NANOS = 500 * MILLI;
 
-    private final World world;
+    private final SimWorld world;
     private final Node node;
-    private final Agent agent;
+    private final SimAgent agent;
     private final SplittableRandom random;
-    private final Mode mode;
+    private final FencingMode mode;
     private WriteDeadline.@Nullable Term last;
     private @Nullable Monotonic missingSince;
     private long repairs;
     private long lastArrivalNanos;
 
-    SimFencing(World world, Node node, Agent agent, SplittableRandom random) {
+    SimFencing(SimWorld world, Node node, SimAgent agent, SplittableRandom random) {
         this.world = world;
         this.node = node;
         this.agent = agent;
@@ -42,13 +42,13 @@ final class SimFencing implements Fencing {
 
     /// Sees to it that there is a guard, from the agent's start on.
     void watch() {
-        if (mode == Mode.OFF || agent.process().isDead()) {
+        if (mode == FencingMode.OFF || agent.process().isDead()) {
             return;
         }
         if (!agent.process().isStopped()) {
             repair();
         }
-        node.machine().after(REPAIR_EVERY_NANOS, this::watch);
+        node.machine().after(REPAIR_INTERVAL_NANOS, this::watch);
     }
 
     private void repair() {
@@ -77,22 +77,25 @@ final class SimFencing implements Fencing {
 
     @Override
     public FencingStatus observe() {
-        if (mode == Mode.OFF) {
+        if (mode == FencingMode.OFF) {
             return FencingStatus.OFF;
         }
         SimGuard guard = guard();
         if (guard == null) {
             Monotonic since = missingSince == null ? node.clock().now() : missingSince;
             return new FencingStatus(
-                    Rung.unavailable(mode, "the guard has ended", since), Rung.OFF);
+                    Layer.unavailable(mode, "the guard has ended", since), Layer.OFF);
         }
-        State state = guard.hasFired() ? State.FIRED : guard.isArmed() ? State.ARMED : State.READY;
-        return new FencingStatus(new Rung(mode, state, null, null, 0, repairs), Rung.OFF);
+        LayerState state =
+                guard.hasFired()
+                        ? LayerState.FIRED
+                        : guard.isArmed() ? LayerState.ARMED : LayerState.READY;
+        return new FencingStatus(new Layer(mode, state, null, null, 0, repairs), Layer.OFF);
     }
 
     @Override
     public Armed arm(WriteDeadline.Term term) {
-        if (mode == Mode.OFF) {
+        if (mode == FencingMode.OFF) {
             return new Armed.Confirmed();
         }
         last = term;
@@ -105,13 +108,15 @@ final class SimFencing implements Fencing {
     }
 
     private Armed without(String reason) {
-        return mode == Mode.REQUIRED ? new Armed.Refused(reason) : new Armed.Incomplete(reason);
+        return mode == FencingMode.REQUIRED
+                ? new Armed.Refused(reason)
+                : new Armed.Incomplete(reason);
     }
 
     @Override
     public boolean disarm() {
         last = null;
-        return mode == Mode.OFF || guard() == null || confirmed(SimGuard::standDown);
+        return mode == FencingMode.OFF || guard() == null || confirmed(SimGuard::standDown);
     }
 
     private boolean confirmed(Consumer<SimGuard> message) {
@@ -125,7 +130,7 @@ final class SimFencing implements Fencing {
                     answered[0] = true;
                     process.finish(token);
                 });
-        process.await(token, PATIENCE_NANOS);
+        process.await(token, TIMEOUT_NANOS);
         agent.stallMaybe();
         return answered[0];
     }

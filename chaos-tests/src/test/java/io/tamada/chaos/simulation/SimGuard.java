@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class SimGuard {
 
     /// Between two looks while it is at it.
-    private static final long LOOK_EVERY_NANOS = 10_000_000;
+    private static final long POLL_INTERVAL_NANOS = 10_000_000;
 
     /// What the kernel may take to let it run when its timer is due.
     private static final long LATEST_WAKE_NANOS = 5_000_000;
 
-    private final World world;
+    private final SimWorld world;
     private final Node node;
     private final SplittableRandom random;
     private boolean alive = true;
@@ -29,7 +29,7 @@ final class SimGuard {
     /// Each message begins another watch; the timers of older ones are void.
     private long watch;
 
-    SimGuard(World world, Node node, SplittableRandom random) {
+    SimGuard(SimWorld world, Node node, SplittableRandom random) {
         this.world = world;
         this.node = node;
         this.random = random;
@@ -60,7 +60,7 @@ final class SimGuard {
         term = heard;
         fired = false;
         quitSent = false;
-        lookAt(++watch, heard.timing().quitBy(heard.mayWriteUntil()));
+        checkAt(++watch, heard.timing().quitBy(heard.mayWriteUntil()));
     }
 
     /// The deadline is now.
@@ -68,7 +68,7 @@ final class SimGuard {
         WriteDeadline.Term heard = term;
         if (heard != null && !fired) {
             term = new WriteDeadline.Term(node.clock().now(), heard.timing());
-            look(++watch);
+            check(++watch);
         }
     }
 
@@ -78,13 +78,13 @@ final class SimGuard {
         watch++;
     }
 
-    private void lookAt(long ofWatch, Monotonic instant) {
+    private void checkAt(long ofWatch, Monotonic instant) {
         long due = node.clock().trueNanosOf(instant) - world.nowNanos();
         long late = random.nextLong(LATEST_WAKE_NANOS);
-        node.machine().after(Math.max(0, due) + late, () -> look(ofWatch));
+        node.machine().after(Math.max(0, due) + late, () -> check(ofWatch));
     }
 
-    private void look(long ofWatch) {
+    private void check(long ofWatch) {
         WriteDeadline.Term heard = term;
         if (ofWatch != watch || heard == null) {
             return;
@@ -93,13 +93,13 @@ final class SimGuard {
         Monotonic quitBy = heard.timing().quitBy(heard.mayWriteUntil());
         Monotonic killBy = heard.timing().killBy(heard.mayWriteUntil());
         if (now.isBefore(quitBy)) {
-            lookAt(ofWatch, quitBy);
+            checkAt(ofWatch, quitBy);
         } else if (now.isBefore(killBy)) {
             quitOnce();
-            lookAt(ofWatch, killBy);
+            checkAt(ofWatch, killBy);
         } else {
             fire();
-            node.machine().after(LOOK_EVERY_NANOS, () -> look(ofWatch));
+            node.machine().after(POLL_INTERVAL_NANOS, () -> check(ofWatch));
         }
     }
 

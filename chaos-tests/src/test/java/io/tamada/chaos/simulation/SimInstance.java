@@ -3,12 +3,12 @@ package io.tamada.chaos.simulation;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.PendingRestart;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotName;
@@ -65,8 +65,8 @@ final class SimInstance {
     final String applicationName;
 
     private final String slotName;
-    private final World world;
-    private final Machine machine;
+    private final SimWorld world;
+    private final SimMachine machine;
     private final SplittableRandom random;
 
     private Directory directory = Directory.EMPTY;
@@ -103,7 +103,7 @@ final class SimInstance {
     private long diskChangedAtNanos;
     private final Hang hang;
     private int slowness = 1;
-    private long serverLife;
+    private long serverRun;
     private long changedAtNanos;
     private long startedAtNanos;
     private long primaryBegunAtNanos;
@@ -114,7 +114,12 @@ final class SimInstance {
     private final List<Runnable> changeListeners = new ArrayList<>();
     private Runnable exitListener = () -> {};
 
-    SimInstance(int node, MemberName name, World world, Machine machine, SplittableRandom random) {
+    SimInstance(
+            int node,
+            MemberName name,
+            SimWorld world,
+            SimMachine machine,
+            SplittableRandom random) {
         this.node = node;
         this.name = name;
         this.applicationName = name.value().toLowerCase(Locale.ROOT);
@@ -139,7 +144,7 @@ final class SimInstance {
         return directory;
     }
 
-    Machine machine() {
+    SimMachine machine() {
         return machine;
     }
 
@@ -151,8 +156,8 @@ final class SimInstance {
         return flushedLsn;
     }
 
-    long life() {
-        return serverLife;
+    long run() {
+        return serverRun;
     }
 
     long changedAtNanos() {
@@ -193,14 +198,14 @@ final class SimInstance {
 
     /// Whether the gate lets clients in as well.
     boolean admitsClients() {
-        return acceptsWrites() && synchronous.gate() == ClientGate.OPEN;
+        return acceptsWrites() && synchronous.admission() == ClientAdmission.OPEN;
     }
 
     SimSynchronous synchronous() {
         return synchronous;
     }
 
-    void gateOpened() {
+    void connectionsUnblocked() {
         for (Runnable listener : changeListeners) {
             listener.run();
         }
@@ -260,9 +265,10 @@ final class SimInstance {
         return server == Server.PROMOTING;
     }
 
-    Agent.@Nullable Health health() {
+    SimAgent.@Nullable Health health() {
         return isAnswering()
-                ? new Agent.Health(server != Server.PRIMARY, branch.timeline(), new Lsn(flushedLsn))
+                ? new SimAgent.Health(
+                        server != Server.PRIMARY, branch.timeline(), new Lsn(flushedLsn))
                 : null;
     }
 
@@ -283,7 +289,7 @@ final class SimInstance {
                             new Lsn(follower.flushedLsn),
                             new Lsn(follower.flushedLsn),
                             new Lsn(follower.flushedLsn),
-                            ServerStatus.Lag.UNKNOWN,
+                            ServerStatus.ReplicationLag.UNKNOWN,
                             1000L + replication.size()));
         }
         for (SimInstance follower : followers()) {
@@ -350,11 +356,11 @@ final class SimInstance {
         disk = now;
         diskChangedAtNanos = world.nowNanos();
         if (disk == SimDisk.FULL && server == Server.PRIMARY) {
-            long life = serverLife;
+            long life = serverRun;
             machine.after(
                     random.nextLong(3_000_000_000L),
                     () -> {
-                        if (life == serverLife && disk == SimDisk.FULL) {
+                        if (life == serverRun && disk == SimDisk.FULL) {
                             crash();
                         }
                     });
@@ -383,7 +389,7 @@ final class SimInstance {
     }
 
     void mend() {
-        hang.strikeNext(0);
+        hang.hangNext(0);
         slowDown(1);
         changeDisk(SimDisk.FINE);
         stopProcesses(false);
@@ -412,7 +418,7 @@ final class SimInstance {
         writtenLsn += 64 + random.nextLong(4000);
         long end = writtenLsn;
         branch.commit(end, transaction);
-        long life = serverLife;
+        long life = serverRun;
         long flushNanos = 300_000 + random.nextLong(3_000_000);
         flush(flushNanos, life, end, acknowledged);
     }
@@ -421,14 +427,14 @@ final class SimInstance {
         machine.after(
                 nanos,
                 () -> {
-                    if (life == serverLife && server == Server.PRIMARY) {
+                    if (life == serverRun && server == Server.PRIMARY) {
                         if (processesStopped || disk != SimDisk.FINE) {
                             flush(FLUSH_RETRY_NANOS, life, end, acknowledged);
                             return;
                         }
                         flushedLsn = Math.max(flushedLsn, end);
                         synchronous.commit(end, acknowledged);
-                        tellFollowers();
+                        notifyFollowers();
                     }
                 });
     }
@@ -545,7 +551,7 @@ final class SimInstance {
             controlState = ControlState.IN_CRASH_RECOVERY;
         }
         change(Server.STARTING);
-        serverLife++;
+        serverRun++;
         startedAtNanos = world.nowNanos();
         dying = false;
         checkpointing = false;
@@ -610,7 +616,7 @@ final class SimInstance {
         becomePrimary();
         // Until a checkpoint on it ends, this alone tells of the new timeline in the control file.
         minRecoveryLsn = flushedLsn;
-        long life = serverLife;
+        long life = serverRun;
         machine.after(
                 Duration.ofSeconds(1).toNanos() + random.nextLong(15_000_000_000L),
                 () -> checkpointIfStill(life));
@@ -628,13 +634,13 @@ final class SimInstance {
         controlState = ControlState.IN_PRODUCTION;
         knownHere = true;
         change(Server.PRIMARY);
-        tellFollowers();
+        notifyFollowers();
     }
 
     /// At once. The checkpointer may have more to do, and hears of nothing, for longer than it
     /// takes until the control file tells of it.
     void checkpoint() {
-        long life = serverLife;
+        long life = serverRun;
         machine.after(
                 50_000_000 + random.nextLong(450_000_000),
                 () -> hang.end(machine, "CHECKPOINT", () -> checkpointIfStill(life)));
@@ -649,16 +655,16 @@ final class SimInstance {
     }
 
     private void endCheckpoint(long life) {
-        if (life == serverLife) {
+        if (life == serverRun) {
             checkpointing = false;
             synchronous.checkpointEnded();
         }
     }
 
     private void checkpointIfStill(long life) {
-        if (life == serverLife && server == Server.PRIMARY) {
+        if (life == serverRun && server == Server.PRIMARY) {
             completeCheckpoint();
-        } else if (life == serverLife && server == Server.STANDBY) {
+        } else if (life == serverRun && server == Server.STANDBY) {
             minRecoveryLsn = Math.max(minRecoveryLsn, flushedLsn);
         }
     }
@@ -676,7 +682,7 @@ final class SimInstance {
         flushedLsn = writtenLsn;
         checkpointBranch = branch;
         minRecoveryLsn = 0;
-        tellFollowers();
+        notifyFollowers();
     }
 
     void follow(@Nullable Upstream target) {
@@ -728,11 +734,11 @@ final class SimInstance {
     }
 
     private void finishStop(boolean standby, Runnable ended) {
-        long life = serverLife;
+        long life = serverRun;
         machine.after(
                 world.options().pace().stop() / 2 + random.nextLong(world.options().pace().stop()),
                 () -> {
-                    if (life != serverLife || server != Server.STOPPING) {
+                    if (life != serverRun || server != Server.STOPPING) {
                         return;
                     }
                     if (processesStopped || disk == SimDisk.HANGING) {
@@ -744,7 +750,7 @@ final class SimInstance {
     }
 
     private void completeStop(long life, boolean standby, Runnable ended) {
-        if (life != serverLife || server != Server.STOPPING) {
+        if (life != serverRun || server != Server.STOPPING) {
             return;
         }
         if (stoppingAsPrimary) {
@@ -760,14 +766,14 @@ final class SimInstance {
     }
 
     private void awaitStandbys(long life, Runnable ended) {
-        if (life != serverLife || server != Server.STOPPING) {
+        if (life != serverRun || server != Server.STOPPING) {
             return;
         }
-        long patience = world.options().pace().walSenderTimeout();
+        long timeout = world.options().pace().walSenderTimeout();
         boolean all = true;
         for (SimInstance follower : sendsWal() ? followers() : List.<SimInstance>of()) {
             boolean given = follower.flushedLsn >= flushedLsn && follower.branch == branch;
-            boolean silent = follower.receiver.silenceNanos() > patience;
+            boolean silent = follower.receiver.idleNanos() > timeout;
             all &= given || silent;
         }
         if (all) {
@@ -791,11 +797,11 @@ final class SimInstance {
             return;
         }
         dying = true;
-        long life = serverLife;
+        long life = serverRun;
         machine.after(
                 2_000_000 + random.nextLong(30_000_000),
                 () -> {
-                    if (life == serverLife) {
+                    if (life == serverRun) {
                         crash();
                         ended.run();
                     }
@@ -804,11 +810,11 @@ final class SimInstance {
 
     /// SIGKILL to every process of the instance.
     void kill(Runnable ended) {
-        long life = serverLife;
+        long life = serverRun;
         machine.after(
                 500_000 + random.nextLong(8_000_000),
                 () -> {
-                    if (life == serverLife && server != Server.DOWN) {
+                    if (life == serverRun && server != Server.DOWN) {
                         if (disk == SimDisk.HANGING) {
                             killPending = true;
                         } else {
@@ -838,7 +844,7 @@ final class SimInstance {
         receiver.stop();
         synchronous.ended();
         change(Server.DOWN);
-        serverLife++;
+        serverRun++;
         hang.over();
         dying = false;
         processesStopped = false;
@@ -863,7 +869,7 @@ final class SimInstance {
         server = next;
         changedAtNanos = world.nowNanos();
         if (!sendsWal()) {
-            tellFollowers();
+            notifyFollowers();
         }
         changed();
     }
@@ -877,10 +883,10 @@ final class SimInstance {
 
     // What its WAL receiver does, and those of its standbys.
 
-    private void tellFollowers() {
+    private void notifyFollowers() {
         for (SimInstance other : world.instances()) {
             if (other != this && other.receiver.isConnectedTo(this)) {
-                other.receiver.expectNews();
+                other.receiver.expectWal();
             }
         }
     }
@@ -964,7 +970,7 @@ final class SimInstance {
             checkpointLsn = from.checkpointLsn;
         }
         from.synchronous.release();
-        tellFollowers();
+        notifyFollowers();
         return null;
     }
 
@@ -975,7 +981,7 @@ final class SimInstance {
         flushedLsn = upToLsn;
         writtenLsn = upToLsn;
         walIsGone = false;
-        tellFollowers();
+        notifyFollowers();
     }
 
     /// Now and then an upstream has removed WAL before its standby came for it; not where a slot
@@ -997,14 +1003,16 @@ final class SimInstance {
                 hang.progressCounter(),
                 hasLed,
                 world.archive().exists(),
-                thirsty && walIsGone ? new Trouble(Trouble.Kind.WAL_REMOVED, GONE) : null);
+                thirsty && walIsGone
+                        ? new RecoveryProblem(RecoveryProblem.ProblemKind.WAL_REMOVED, GONE)
+                        : null);
     }
 
     /// What it says of its timeline to whoever asks from elsewhere.
-    RecoveryProgress.Remote asRemote() {
+    RecoveryProgress.RemotePrimary asRemote() {
         return server == Server.PRIMARY
-                ? new RecoveryProgress.Remote(branch.timeline(), branch.history())
-                : RecoveryProgress.Remote.UNTOLD;
+                ? new RecoveryProgress.RemotePrimary(branch.timeline(), branch.history())
+                : RecoveryProgress.RemotePrimary.UNKNOWN_TIMELINE;
     }
 
     /// For people.

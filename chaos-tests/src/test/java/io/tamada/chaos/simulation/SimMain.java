@@ -54,7 +54,7 @@ public final class SimMain {
                 System.out.printf("%d %016x%n", result.seed(), result.traceHash());
             }
         }
-        System.exit(tell(sweep) ? 0 : 1);
+        System.exit(print(sweep) ? 0 : 1);
     }
 
     private static List<FaultKind> faults(String names) {
@@ -62,7 +62,7 @@ public final class SimMain {
     }
 
     /// @return whether every invariant held.
-    private static boolean tell(Sweep sweep) {
+    private static boolean print(Sweep sweep) {
         List<Simulation.Result> failures = sweep.failures();
         System.out.print(sweep.total().text());
         System.out.print(sweep.speed());
@@ -79,8 +79,9 @@ public final class SimMain {
     private static String commit() {
         try {
             Process git = new ProcessBuilder("git", "describe", "--always", "--dirty").start();
-            String said = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return said.isBlank() ? "unknown" : said.strip();
+            String reported =
+                    new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return reported.isBlank() ? "unknown" : reported.strip();
         } catch (IOException _) {
             return "unknown";
         }

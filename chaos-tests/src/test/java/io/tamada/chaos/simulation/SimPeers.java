@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// may be a second old.
 final class SimPeers implements PeerProbe {
 
-    private final World world;
+    private final SimWorld world;
     private final Node node;
-    private final Agent agent;
+    private final SimAgent agent;
 
-    SimPeers(World world, Node node, Agent agent) {
+    SimPeers(SimWorld world, Node node, SimAgent agent) {
         this.world = world;
         this.node = node;
         this.agent = agent;
@@ -33,7 +33,7 @@ final class SimPeers implements PeerProbe {
     }
 
     @Override
-    public List<PeerReport> ask(List<Member> members, Duration timeout) {
+    public List<PeerReport> query(List<Member> members, Duration timeout) {
         agent.stallMaybe();
         if (members.isEmpty()) {
             return List.of();
@@ -92,11 +92,11 @@ final class SimPeers implements PeerProbe {
     }
 
     private static @Nullable PeerReport answer(Node peer, Member member) {
-        Agent agent = peer.agent();
+        SimAgent agent = peer.agent();
         if (agent == null || agent.process().isStopped()) {
             return null;
         }
-        Agent.Health status = peer.instance().health();
+        SimAgent.Health status = peer.instance().health();
         if (status == null && peer.instance().hasNoData()) {
             return new PeerReport.WithoutData(member.name());
         }

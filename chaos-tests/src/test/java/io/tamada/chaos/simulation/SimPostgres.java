@@ -3,14 +3,14 @@ package io.tamada.chaos.simulation;
 import io.tamada.chaos.simulation.SimInstance.Server;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.order.Order;
-import io.tamada.core.order.OrderBoard;
+import io.tamada.core.order.ServerRequest;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Upstream;
@@ -28,21 +28,21 @@ final class SimPostgres implements PostgresControl {
     private static final long DISK_RETRY = 50 * MILLI;
 
     /// As long as the agent waits for a server to be promoted.
-    private static final long PROMOTION_PATIENCE = 60_000 * MILLI;
-    private static final long PROMOTION_LOOK = 100 * MILLI;
+    private static final long PROMOTION_TIMEOUT = 60_000 * MILLI;
+    private static final long PROMOTION_POLL_INTERVAL = 100 * MILLI;
 
-    private final World world;
+    private final SimWorld world;
     private final Node node;
-    private final Agent agent;
+    private final SimAgent agent;
     private final SimInstance instance;
     private final SplittableRandom random;
-    private Operation operation = new Operation.None();
+    private ServerTask task = new ServerTask.None();
     private long operationNumber;
-    private Operation.@Nullable Failed lastFailure;
+    private ServerTask.@Nullable Failed lastFailure;
     private boolean stopIsHard;
-    private RecoveryProgress.@Nullable Told told;
+    private RecoveryProgress.@Nullable TimelineResponse published;
 
-    SimPostgres(World world, Node node, Agent agent, SplittableRandom random) {
+    SimPostgres(SimWorld world, Node node, SimAgent agent, SplittableRandom random) {
         this.world = world;
         this.node = node;
         this.agent = agent;
@@ -57,7 +57,7 @@ final class SimPostgres implements PostgresControl {
                 new LocalPostgres(
                         instance.asDataDirectory(),
                         serverProcess(),
-                        operation,
+                        task,
                         storage(),
                         recoveryProgress());
         agent.process().pass(agent.moment() + random.nextLong(5 * MILLI));
@@ -70,9 +70,9 @@ final class SimPostgres implements PostgresControl {
                 seen.progressCounter(),
                 seen.hasLed(),
                 seen.restores(),
-                seen.trouble(),
+                seen.problem(),
                 null,
-                told,
+                published,
                 seen.applyDelay());
     }
 
@@ -87,7 +87,9 @@ final class SimPostgres implements PostgresControl {
                         spread(20 * MILLI),
                         () -> {
                             if (canAsk(there) && !agent.process().isDead()) {
-                                told = new RecoveryProgress.Told(server, there.asRemote());
+                                published =
+                                        new RecoveryProgress.TimelineResponse(
+                                                server, there.asRemote());
                                 agent.wake();
                             }
                         });
@@ -128,11 +130,11 @@ final class SimPostgres implements PostgresControl {
     /// The probe of the storage that writes a little now and then.
     private Storage storage() {
         Monotonic since = at(instance.diskChangedAtNanos());
-        Storage.Verdict verdict =
+        Storage.StorageHealth verdict =
                 switch (instance.disk()) {
                     case FINE -> new Storage.Good(node.clock().now());
                     case FULL -> new Storage.Failing("No space left on device", since);
-                    case HANGING -> new Storage.Late(since);
+                    case HANGING -> new Storage.Stalled(since);
                 };
         return new Storage(verdict, null, null);
     }
@@ -144,75 +146,77 @@ final class SimPostgres implements PostgresControl {
     }
 
     @Override
-    public Begun begin(PostgresCommand command) {
+    public SubmitResult begin(PostgresCommand command) {
         agent.step();
-        Begun begun = dispatch(command);
+        SubmitResult begun = dispatch(command);
         world.trace()
                 .line(
                         node.name(),
                         "begin",
-                        command + " " + (begun instanceof Begun.Refused r ? r : ""));
+                        command + " " + (begun instanceof SubmitResult.Refused r ? r : ""));
         return begun;
     }
 
-    private Begun dispatch(PostgresCommand command) {
+    private SubmitResult dispatch(PostgresCommand command) {
         return switch (command) {
             case PostgresCommand.Stop(StopMode mode) -> stop(mode);
             case PostgresCommand.Follow(@Nullable Upstream upstream) -> {
                 instance.follow(upstream);
-                yield new Begun.Accepted();
+                yield new SubmitResult.Accepted();
             }
             case PostgresCommand.Checkpoint() -> {
                 instance.checkpoint();
-                yield new Begun.Accepted();
+                yield new SubmitResult.Accepted();
             }
             case PostgresCommand.CreateSlot(String name) -> {
                 instance.createSlot(name);
-                yield new Begun.Accepted();
+                yield new SubmitResult.Accepted();
             }
-            case PostgresCommand.SetSynchronousStandbys(var names, var gate) -> {
-                instance.synchronous().set(names, gate);
-                yield new Begun.Accepted();
+            case PostgresCommand.SetSynchronousStandbys(var names, var admission) -> {
+                instance.synchronous().set(names, admission);
+                yield new SubmitResult.Accepted();
             }
             case PostgresCommand.DropSlot(String name) -> {
                 instance.dropSlot(name);
-                yield new Begun.Accepted();
+                yield new SubmitResult.Accepted();
             }
             case PostgresCommand.AdvanceSlots(var positions) -> {
                 instance.advanceSlots(positions);
-                yield new Begun.Accepted();
+                yield new SubmitResult.Accepted();
             }
             case PostgresCommand.CreateLogicalSlot _, PostgresCommand.AskSlots _ ->
-                    new Begun.Accepted();
+                    new SubmitResult.Accepted();
             case PostgresCommand.AskTimeline(Upstream leader) -> {
                 askTimeline(leader);
-                yield new Begun.Accepted();
+                yield new SubmitResult.Accepted();
             }
             case PostgresCommand.CopyWithoutLeader() ->
                     throw new IllegalStateException("no member of the model has such a method");
-            case PostgresCommand.Initdb() -> beginLong(Operation.Kind.INITDB, this::initdb);
+            case PostgresCommand.Initdb() -> beginLong(ServerTask.TaskKind.INITDB, this::initdb);
             case PostgresCommand.Provision() ->
-                    beginLong(Operation.Kind.PROVISION, this::provision);
+                    beginLong(ServerTask.TaskKind.PROVISION, this::provision);
             case PostgresCommand.StartAsPrimary() ->
-                    beginLong(Operation.Kind.START_AS_PRIMARY, this::startAsPrimary);
+                    beginLong(ServerTask.TaskKind.START_AS_PRIMARY, this::startAsPrimary);
             case PostgresCommand.StartAsStandby(Upstream upstream) ->
-                    beginLong(Operation.Kind.START_AS_STANDBY, n -> startAsStandby(n, upstream));
+                    beginLong(
+                            ServerTask.TaskKind.START_AS_STANDBY, n -> startAsStandby(n, upstream));
             case PostgresCommand.CopySlots(_, Upstream upstream, _) ->
-                    beginLong(Operation.Kind.START_AS_STANDBY, n -> startAsStandby(n, upstream));
+                    beginLong(
+                            ServerTask.TaskKind.START_AS_STANDBY, n -> startAsStandby(n, upstream));
             case PostgresCommand.Promote(Timeline timeline) ->
-                    beginLong(Operation.Kind.PROMOTE, n -> promote(n, timeline));
+                    beginLong(ServerTask.TaskKind.PROMOTE, n -> promote(n, timeline));
             case PostgresCommand.Clone(MemberName source, _, _) ->
-                    beginLong(Operation.Kind.CLONE, n -> copy(n, source));
+                    beginLong(ServerTask.TaskKind.CLONE, n -> copy(n, source));
             case PostgresCommand.WipeAndClone(MemberName source, _, _) ->
                     beginLong(
-                            Operation.Kind.CLONE,
+                            ServerTask.TaskKind.CLONE,
                             n -> {
                                 judgeWipe();
                                 instance.wipe();
                                 copy(n, source);
                             });
             case PostgresCommand.Rewind(MemberName source, _) ->
-                    beginLong(Operation.Kind.REWIND, n -> rewind(n, source));
+                    beginLong(ServerTask.TaskKind.REWIND, n -> rewind(n, source));
         };
     }
 
@@ -220,9 +224,11 @@ final class SimPostgres implements PostgresControl {
     /// else lacks; and never the last good one. What is given up stays beside the new copy until
     /// that streams, so the source may turn out to be another one's by then.
     private void judgeWipe() {
-        OrderBoard.Ticket ticket = agent.orders().latest();
+        ServerRequestSlot.Ticket ticket = agent.serverRequests().latest();
         boolean ordered =
-                ticket != null && ticket.isOpen() && ticket.order() instanceof Order.Reinitialize;
+                ticket != null
+                        && ticket.isOpen()
+                        && ticket.request() instanceof ServerRequest.Reinitialize;
         boolean known = false;
         boolean copied = false;
         for (SimInstance other : world.instances()) {
@@ -242,24 +248,24 @@ final class SimPostgres implements PostgresControl {
         void begin(long number);
     }
 
-    private Begun beginLong(Operation.Kind kind, Work work) {
-        if (operation instanceof Operation.Running(Operation.Kind running, _, _)) {
+    private SubmitResult beginLong(ServerTask.TaskKind kind, Work work) {
+        if (task instanceof ServerTask.Running(ServerTask.TaskKind running, _, _)) {
             return running == kind
-                    ? new Begun.Accepted()
-                    : new Begun.Refused(running + " is running");
+                    ? new SubmitResult.Accepted()
+                    : new SubmitResult.Refused(running + " is running");
         }
         String refusal = refusal(kind);
         if (refusal != null) {
-            return new Begun.Refused(refusal);
+            return new SubmitResult.Refused(refusal);
         }
         instance.hang().over();
-        operation = new Operation.Running(kind, node.clock().now(), "");
+        task = new ServerTask.Running(kind, node.clock().now(), "");
         long number = ++operationNumber;
         work.begin(number);
-        return new Begun.Accepted();
+        return new SubmitResult.Accepted();
     }
 
-    private @Nullable String refusal(Operation.Kind kind) {
+    private @Nullable String refusal(ServerTask.TaskKind kind) {
         boolean down = instance.server() == Server.DOWN;
         boolean ready = instance.directory() == SimInstance.Directory.READY;
         return switch (kind) {
@@ -283,7 +289,7 @@ final class SimPostgres implements PostgresControl {
     private void initdb(long number) {
         finishAfter(
                 number,
-                Operation.Kind.INITDB,
+                ServerTask.TaskKind.INITDB,
                 world.options().pace().copy() / 2,
                 () -> {
                     instance.initialize();
@@ -294,7 +300,7 @@ final class SimPostgres implements PostgresControl {
     private void provision(long number) {
         finishAfter(
                 number,
-                Operation.Kind.PROVISION,
+                ServerTask.TaskKind.PROVISION,
                 100 * MILLI,
                 () -> instance.server() == Server.PRIMARY ? null : "the server has gone");
     }
@@ -304,7 +310,7 @@ final class SimPostgres implements PostgresControl {
         long takes =
                 world.options().pace().start()
                         + (crashed ? world.options().pace().crashRecovery() : 0);
-        start(number, Operation.Kind.START_AS_PRIMARY, takes, instance::openAsPrimary);
+        start(number, ServerTask.TaskKind.START_AS_PRIMARY, takes, instance::openAsPrimary);
     }
 
     private void startAsStandby(long number, @Nullable Upstream upstream) {
@@ -314,21 +320,21 @@ final class SimPostgres implements PostgresControl {
                         + (instance.startsFromCrash() ? world.options().pace().crashRecovery() : 0);
         start(
                 number,
-                Operation.Kind.START_AS_STANDBY,
+                ServerTask.TaskKind.START_AS_STANDBY,
                 takes,
                 () -> instance.openAsStandby(upstream));
     }
 
     /// The postmaster starts by itself once launched; the agent only watches.
-    private void start(long number, Operation.Kind kind, long takesNanos, Runnable open) {
+    private void start(long number, ServerTask.TaskKind kind, long takesNanos, Runnable open) {
         instance.launch();
-        long life = instance.life();
+        long life = instance.run();
         boolean fails = fails();
         afterOnDisk(
                 kind,
                 spread(takesNanos),
                 () -> {
-                    if (instance.life() != life || instance.server() != Server.STARTING) {
+                    if (instance.run() != life || instance.server() != Server.STARTING) {
                         failed(number, kind, "the server has ended while starting");
                     } else if (fails) {
                         instance.crash();
@@ -347,19 +353,19 @@ final class SimPostgres implements PostgresControl {
             // Looked at once more right before the server is asked.
             failed(
                     number,
-                    asked ? Operation.Kind.PROMOTE : Operation.Kind.PRE_PROMOTE,
+                    asked ? ServerTask.TaskKind.PROMOTE : ServerTask.TaskKind.PRE_PROMOTE,
                     "the lease has run out before the server was asked");
             return;
         }
         instance.beginPromotion(timeline.id());
         node.machine()
                 .after(
-                        PROMOTION_PATIENCE,
+                        PROMOTION_TIMEOUT,
                         () -> {
                             if (instance.server() == Server.PROMOTING) {
                                 failed(
                                         number,
-                                        Operation.Kind.PROMOTE,
+                                        ServerTask.TaskKind.PROMOTE,
                                         "the server has not left recovery");
                             }
                         });
@@ -367,17 +373,17 @@ final class SimPostgres implements PostgresControl {
             awaitPromotion(number);
             return;
         }
-        long life = instance.life();
+        long life = instance.run();
         afterOnDisk(
-                Operation.Kind.PROMOTE,
+                ServerTask.TaskKind.PROMOTE,
                 spread(world.options().pace().promote()),
                 () -> {
-                    boolean gone = instance.life() != life || instance.server() != Server.PROMOTING;
+                    boolean gone = instance.run() != life || instance.server() != Server.PROMOTING;
                     if (!gone) {
                         instance.completePromotion();
                     }
-                    if (operation instanceof Operation.Running(Operation.Kind kind, _, _)
-                            && kind == Operation.Kind.PROMOTE) {
+                    if (task instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)
+                            && kind == ServerTask.TaskKind.PROMOTE) {
                         if (gone) {
                             failed(operationNumber, kind, "the server has ended");
                         } else {
@@ -389,15 +395,15 @@ final class SimPostgres implements PostgresControl {
 
     /// An earlier life of the agent, or an earlier command, has asked for it already.
     private void awaitPromotion(long number) {
-        if (number != operationNumber || !(operation instanceof Operation.Running)) {
+        if (number != operationNumber || !(task instanceof ServerTask.Running)) {
             return;
         }
         if (instance.server() == Server.PROMOTING) {
-            node.machine().after(PROMOTION_LOOK, () -> awaitPromotion(number));
+            node.machine().after(PROMOTION_POLL_INTERVAL, () -> awaitPromotion(number));
         } else if (instance.server() == Server.PRIMARY) {
-            succeeded(number, Operation.Kind.PROMOTE);
+            succeeded(number, ServerTask.TaskKind.PROMOTE);
         } else {
-            failed(number, Operation.Kind.PROMOTE, "the server has ended");
+            failed(number, ServerTask.TaskKind.PROMOTE, "the server has ended");
         }
     }
 
@@ -405,24 +411,24 @@ final class SimPostgres implements PostgresControl {
     private void copy(long number, MemberName sourceName) {
         Node source = world.node(sourceName);
         boolean fails = fails();
-        long sourceLife = source.instance().life();
+        long sourceLife = source.instance().run();
         Branch sourceBranch = source.instance().branch();
         boolean sends =
                 source.instance().server() == Server.PRIMARY
                         || source.instance().server() == Server.STANDBY;
         if (!reaches(source) || !sends) {
-            finishAfter(number, Operation.Kind.CLONE, 500 * MILLI, () -> "no connection");
+            finishAfter(number, ServerTask.TaskKind.CLONE, 500 * MILLI, () -> "no connection");
             return;
         }
         instance.interrupted("clone");
         source.instance().checkpointAtOnce();
         finishAfter(
                 number,
-                Operation.Kind.CLONE,
+                ServerTask.TaskKind.CLONE,
                 world.options().pace().copy(),
                 () -> {
                     boolean same =
-                            source.instance().life() == sourceLife
+                            source.instance().run() == sourceLife
                                     && source.instance().branch() == sourceBranch;
                     if (fails || !same || !reaches(source)) {
                         return "the base backup broke off";
@@ -435,9 +441,9 @@ final class SimPostgres implements PostgresControl {
     private void rewind(long number, MemberName sourceName) {
         Node source = world.node(sourceName);
         boolean fails = fails();
-        long sourceLife = source.instance().life();
+        long sourceLife = source.instance().run();
         if (!reaches(source) || source.instance().server() != Server.PRIMARY) {
-            finishAfter(number, Operation.Kind.REWIND, 500 * MILLI, () -> "no connection");
+            finishAfter(number, ServerTask.TaskKind.REWIND, 500 * MILLI, () -> "no connection");
             return;
         }
         instance.recoverForRewind();
@@ -445,7 +451,7 @@ final class SimPostgres implements PostgresControl {
             boolean whole = instance.directory() == SimInstance.Directory.READY;
             finishAfter(
                     number,
-                    Operation.Kind.REWIND,
+                    ServerTask.TaskKind.REWIND,
                     200 * MILLI,
                     () -> whole ? null : "half rewound, and pg_rewind finds nothing to do");
             return;
@@ -453,10 +459,10 @@ final class SimPostgres implements PostgresControl {
         instance.interrupted("rewind");
         finishAfter(
                 number,
-                Operation.Kind.REWIND,
+                ServerTask.TaskKind.REWIND,
                 world.options().pace().copy() / 2,
                 () -> {
-                    if (fails || source.instance().life() != sourceLife || !reaches(source)) {
+                    if (fails || source.instance().run() != sourceLife || !reaches(source)) {
                         return "pg_rewind broke off";
                     }
                     instance.rewindTo(source.instance());
@@ -465,7 +471,7 @@ final class SimPostgres implements PostgresControl {
     }
 
     /// Something that writes: it waits for a disk that hangs.
-    private void afterOnDisk(Operation.Kind kind, long nanos, Runnable action) {
+    private void afterOnDisk(ServerTask.TaskKind kind, long nanos, Runnable action) {
         node.machine()
                 .after(
                         nanos,
@@ -489,14 +495,15 @@ final class SimPostgres implements PostgresControl {
         @Nullable String finish();
     }
 
-    private void finishAfter(long number, Operation.Kind kind, long nanos, Ending ending) {
+    private void finishAfter(long number, ServerTask.TaskKind kind, long nanos, Ending ending) {
         node.machine()
                 .after(
                         spread(nanos),
                         () -> {
                             // Before there is a cluster nobody waits for it; and whoever creates
                             // roles waits for an answer for some seconds only.
-                            if (kind == Operation.Kind.INITDB || kind == Operation.Kind.PROVISION) {
+                            if (kind == ServerTask.TaskKind.INITDB
+                                    || kind == ServerTask.TaskKind.PROVISION) {
                                 finish(number, kind, ending);
                             } else if (number == operationNumber && !agent.process().isDead()) {
                                 instance.hang()
@@ -508,7 +515,7 @@ final class SimPostgres implements PostgresControl {
                         });
     }
 
-    private void finish(long number, Operation.Kind kind, Ending ending) {
+    private void finish(long number, ServerTask.TaskKind kind, Ending ending) {
         if (number != operationNumber || agent.process().isDead()) {
             return;
         }
@@ -520,19 +527,21 @@ final class SimPostgres implements PostgresControl {
         }
     }
 
-    private Begun stop(StopMode mode) {
+    private SubmitResult stop(StopMode mode) {
         boolean stopping =
-                operation instanceof Operation.Running(Operation.Kind kind, _, _)
-                        && kind == Operation.Kind.STOP;
+                task instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)
+                        && kind == ServerTask.TaskKind.STOP;
         if (stopping && (stopIsHard || mode == StopMode.FAST)) {
-            return new Begun.Accepted();
+            return new SubmitResult.Accepted();
         }
         stopIsHard = mode == StopMode.IMMEDIATE;
         instance.hang().over();
         long number = ++operationNumber;
-        operation = new Operation.Running(Operation.Kind.STOP, node.clock().now(), mode.toString());
+        task =
+                new ServerTask.Running(
+                        ServerTask.TaskKind.STOP, node.clock().now(), mode.toString());
         if (instance.server() == Server.DOWN) {
-            succeeded(number, Operation.Kind.STOP);
+            succeeded(number, ServerTask.TaskKind.STOP);
         } else if (mode == StopMode.IMMEDIATE || instance.server() == Server.STARTING) {
             instance.quit(() -> {});
             node.machine()
@@ -548,7 +557,7 @@ final class SimPostgres implements PostgresControl {
             instance.stopFast(() -> {});
             awaitDown(number);
         }
-        return new Begun.Accepted();
+        return new SubmitResult.Accepted();
     }
 
     private void awaitDown(long number) {
@@ -556,29 +565,29 @@ final class SimPostgres implements PostgresControl {
             return;
         }
         if (instance.server() == Server.DOWN) {
-            succeeded(number, Operation.Kind.STOP);
+            succeeded(number, ServerTask.TaskKind.STOP);
         } else {
             node.machine().after(20 * MILLI, () -> awaitDown(number));
         }
     }
 
-    private void succeeded(long number, Operation.Kind kind) {
+    private void succeeded(long number, ServerTask.TaskKind kind) {
         if (number == operationNumber && !agent.process().isDead()) {
             world.trace().line(node.name(), "done", kind.toString());
-            operation = new Operation.Succeeded(kind, node.clock().now());
+            task = new ServerTask.Succeeded(kind, node.clock().now());
             lastFailure = null;
             agent.wake();
         }
     }
 
-    private void failed(long number, Operation.Kind kind, String reason) {
+    private void failed(long number, ServerTask.TaskKind kind, String reason) {
         if (number == operationNumber && !agent.process().isDead()) {
             world.trace().line(node.name(), "failed", kind + ": " + reason);
-            Operation.Failed last = lastFailure;
+            ServerTask.Failed last = lastFailure;
             int attempt = last != null && last.kind() == kind ? last.attempt() + 1 : 1;
-            Operation.Failed failure =
-                    new Operation.Failed(kind, node.clock().now(), reason, attempt);
-            operation = failure;
+            ServerTask.Failed failure =
+                    new ServerTask.Failed(kind, node.clock().now(), reason, attempt);
+            task = failure;
             lastFailure = failure;
             agent.wake();
         }
@@ -586,10 +595,10 @@ final class SimPostgres implements PostgresControl {
 
     /// Who waits for a server sees at once that it has gone.
     void serverExited() {
-        if (operation instanceof Operation.Running(Operation.Kind kind, _, _)
-                && (kind == Operation.Kind.PROMOTE
-                        || kind == Operation.Kind.START_AS_PRIMARY
-                        || kind == Operation.Kind.START_AS_STANDBY)) {
+        if (task instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)
+                && (kind == ServerTask.TaskKind.PROMOTE
+                        || kind == ServerTask.TaskKind.START_AS_PRIMARY
+                        || kind == ServerTask.TaskKind.START_AS_STANDBY)) {
             failed(operationNumber, kind, "the server has ended");
         }
     }

@@ -8,7 +8,7 @@ package io.tamada.chaos.simulation;
 final class SimProcess {
 
     private final Scheduler scheduler;
-    private final Machine machine;
+    private final SimMachine machine;
     private final Coroutine coroutine;
     private final Runnable afterStep;
     private long suspension;
@@ -19,7 +19,7 @@ final class SimProcess {
     private boolean resumeIsDue;
 
     /// @param afterStep called whenever the body has run for a moment.
-    SimProcess(Scheduler scheduler, Machine machine, Runnable body, Runnable afterStep) {
+    SimProcess(Scheduler scheduler, SimMachine machine, Runnable body, Runnable afterStep) {
         this.scheduler = scheduler;
         this.machine = machine;
         this.coroutine = new Coroutine(body);

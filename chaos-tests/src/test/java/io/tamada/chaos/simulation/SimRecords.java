@@ -12,12 +12,12 @@ final class SimRecords implements ClusterRecords {
     private static final long SLOWEST_WRITE_NANOS = 60_000_000;
 
     private final Node node;
-    private final Agent agent;
+    private final SimAgent agent;
     private final SplittableRandom random;
     private final @Nullable ClusterRecord earlier;
     private long version;
 
-    SimRecords(Node node, Agent agent, SplittableRandom random) {
+    SimRecords(Node node, SimAgent agent, SplittableRandom random) {
         this.node = node;
         this.agent = agent;
         this.random = random;

@@ -2,7 +2,7 @@ package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.DeadLeader;
+import io.tamada.dcs.DeadLeaderRelease;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import java.time.Duration;
@@ -10,11 +10,11 @@ import java.util.SplittableRandom;
 
 /// What releases the key of a dead agent: the real transaction, after the guard's proof. It may
 /// take a living server for dead, and its transaction may arrive long after the next agent.
-record SimRelease(World world, Node node, LeaderKey key, SplittableRandom random) {
+record SimRelease(SimWorld world, Node node, LeaderKey key, SplittableRandom random) {
 
     private static final long SECOND = 1_000_000_000;
     private static final long GUARD_ANSWERS_NANOS = 50_000_000;
-    private static final ClusterKeys KEYS = new ClusterKeys(World.NAMESPACE, World.SCOPE);
+    private static final ClusterKeys KEYS = new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE);
 
     /// The agent has just died; its server may go with it.
     void start() {
@@ -51,7 +51,7 @@ record SimRelease(World world, Node node, LeaderKey key, SplittableRandom random
                         ? new LeaderKey(
                                 key.name(), key.createRevision(), now.modRevision(), now.leaseId())
                         : key;
-        if (DeadLeader.release(new DirectKv(world.etcd()), KEYS, compared, Duration.ZERO)) {
+        if (DeadLeaderRelease.release(new DirectKv(world.etcd()), KEYS, compared, Duration.ZERO)) {
             world.trace().line(node.name(), "guard", "released the key");
         }
     }

@@ -1,7 +1,7 @@
 package io.tamada.chaos.simulation;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.wal.Lsn;
@@ -31,13 +31,13 @@ final class SimSynchronous {
     private record Waiting(long endLsn, Runnable acknowledged) {}
 
     private final SimInstance instance;
-    private final World world;
+    private final SimWorld world;
     private final SplittableRandom random;
 
     private StandbyNames written = StandbyNames.NONE;
-    private ClientGate writtenGate = ClientGate.OPEN;
-    private StandbyNames inForce = StandbyNames.NONE;
-    private ClientGate gate = ClientGate.OPEN;
+    private ClientAdmission writtenAdmission = ClientAdmission.OPEN;
+    private StandbyNames effective = StandbyNames.NONE;
+    private ClientAdmission admission = ClientAdmission.OPEN;
     private StandbyNames former = StandbyNames.NONE;
     private long formerUntilNanos;
     private boolean waitingUnheard;
@@ -47,26 +47,26 @@ final class SimSynchronous {
     private long leastWaitingLsn = Long.MAX_VALUE;
     private final List<Waiting> recovered = new ArrayList<>();
 
-    SimSynchronous(SimInstance instance, World world, SplittableRandom random) {
+    SimSynchronous(SimInstance instance, SimWorld world, SplittableRandom random) {
         this.instance = instance;
         this.world = world;
         this.random = random;
     }
 
-    ClientGate gate() {
-        return gate;
+    ClientAdmission admission() {
+        return admission;
     }
 
-    ServerStatus.Synchronous status() {
+    ServerStatus.SyncStatus status() {
         boolean listens =
                 !instance.isCheckpointing()
                         || world.mutation() == Mutation.CHECKPOINTER_BELIEVED_TO_LISTEN;
-        return new ServerStatus.Synchronous(
-                inForce.text(), gate, listens, world.nowNanos() <= changingUntilNanos, true);
+        return new ServerStatus.SyncStatus(
+                effective.text(), admission, listens, world.nowNanos() <= changingUntilNanos, true);
     }
 
     int priorityOf(SimInstance standby) {
-        return isNamed(inForce, standby) ? 1 : 0;
+        return isNamed(effective, standby) ? 1 : 0;
     }
 
     void configure(ClusterConfig config) {
@@ -74,10 +74,10 @@ final class SimSynchronous {
     }
 
     /// Writes the file and, on a server that runs, reloads.
-    void set(StandbyNames names, ClientGate wanted) {
+    void set(StandbyNames names, ClientAdmission wanted) {
         written = names;
-        writtenGate = wanted;
-        long life = instance.life();
+        writtenAdmission = wanted;
+        long life = instance.run();
         boolean slow = random.nextInt(SLOW_ONE_IN) == 0;
         long delay = random.nextLong(slow ? SLOW_NANOS : RELOAD_NANOS);
         changingUntilNanos = Math.max(changingUntilNanos, world.nowNanos() + delay);
@@ -85,28 +85,29 @@ final class SimSynchronous {
     }
 
     private void reload(long life) {
-        if (life != instance.life() || !instance.isAnswering()) {
+        if (life != instance.run() || !instance.isAnswering()) {
             return;
         }
-        if (!inForce.equals(written)) {
-            former = inForce;
+        if (!effective.equals(written)) {
+            former = effective;
             formerUntilNanos = world.nowNanos() + random.nextLong(STRAGGLING_NANOS);
             waitingUnheard =
                     (waitingUnheard || former.waitForNobody()) && instance.isCheckpointing();
-            inForce = written;
+            effective = written;
         }
-        boolean opens = gate == ClientGate.SHUT && writtenGate == ClientGate.OPEN;
-        gate = writtenGate;
+        boolean opens =
+                admission == ClientAdmission.SHUT && writtenAdmission == ClientAdmission.OPEN;
+        admission = writtenAdmission;
         release();
         if (opens) {
             admit();
-            instance.gateOpened();
+            instance.connectionsUnblocked();
         }
     }
 
     void startedAsStandby() {
         written = alone;
-        writtenGate = ClientGate.OPEN;
+        writtenAdmission = ClientAdmission.OPEN;
         recovered.clear();
         take();
     }
@@ -117,9 +118,9 @@ final class SimSynchronous {
     }
 
     private void take() {
-        inForce = written;
+        effective = written;
         former = written;
-        gate = writtenGate;
+        admission = writtenAdmission;
         waitingUnheard = false;
     }
 
@@ -129,7 +130,7 @@ final class SimSynchronous {
     }
 
     private void admit() {
-        if (gate == ClientGate.OPEN && instance.acceptsWrites()) {
+        if (admission == ClientAdmission.OPEN && instance.acceptsWrites()) {
             for (Waiting seen : recovered) {
                 seen.acknowledged.run();
             }
@@ -181,13 +182,13 @@ final class SimSynchronous {
     private void judge(long enough) {
         long had = confirmedLsn(Belief.WHAT_THEY_HAVE);
         for (Waiting commit : waiting) {
-            if (commit.endLsn <= enough && commit.endLsn > had && !inForce.includeAnybody()) {
+            if (commit.endLsn <= enough && commit.endLsn > had && !effective.includeAnybody()) {
                 world.violation(
                         Violation.Kind.CONFIRMED_WITHOUT_HAVING_IT,
                         "%s waits for %s and acknowledges up to %s, where they have %s"
                                 .formatted(
                                         instance.name,
-                                        inForce.text(),
+                                        effective.text(),
                                         new Lsn(enough),
                                         had < 0 ? "nothing" : new Lsn(had)));
                 return;
@@ -202,7 +203,7 @@ final class SimSynchronous {
     }
 
     private long confirmedLsn(Belief belief) {
-        long confirmed = confirmedLsn(inForce, belief);
+        long confirmed = confirmedLsn(effective, belief);
         return world.nowNanos() < formerUntilNanos
                 ? Math.max(confirmed, confirmedLsn(former, belief))
                 : confirmed;
@@ -227,7 +228,7 @@ final class SimSynchronous {
 
     /// Whether commits wait for this standby by name.
     boolean waitsFor(SimInstance standby) {
-        return isNamed(inForce, standby) && !inForce.includeAnybody();
+        return isNamed(effective, standby) && !effective.includeAnybody();
     }
 
     private static boolean isNamed(StandbyNames names, SimInstance standby) {

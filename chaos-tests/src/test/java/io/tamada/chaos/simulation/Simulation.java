@@ -42,8 +42,8 @@ final class Simulation {
             return new Manner(mutation, wanted, options);
         }
 
-        Manner mistaken(Mutation mistake) {
-            return new Manner(mistake, echo, options);
+        Manner mistaken(Mutation error) {
+            return new Manner(error, echo, options);
         }
     }
 
@@ -59,17 +59,17 @@ final class Simulation {
             RunReport report) {}
 
     private final long seed;
-    private final World world;
+    private final SimWorld world;
     private final Invariants invariants;
-    private final Ledger ledger;
+    private final SimLedger ledger;
     private final Faults faults;
     private final SplittableRandom wakes;
 
     private Simulation(long seed, Options options, SplittableRandom random, Manner manner) {
         this.seed = seed;
-        this.world = new World(options, random.split(), manner);
+        this.world = new SimWorld(options, random.split(), manner);
         this.invariants = new Invariants(world);
-        this.ledger = new Ledger(world, invariants);
+        this.ledger = new SimLedger(world, invariants);
         this.faults = new Faults(world, random.split());
         this.wakes = random.split();
     }
@@ -90,7 +90,7 @@ final class Simulation {
     }
 
     /// The same, with events that the script schedules before the run begins.
-    static Result runScripted(long seed, UnaryOperator<Options> change, Consumer<World> script) {
+    static Result runScripted(long seed, UnaryOperator<Options> change, Consumer<SimWorld> script) {
         SplittableRandom random = new SplittableRandom(seed);
         Simulation simulation =
                 new Simulation(
@@ -146,7 +146,7 @@ final class Simulation {
 
     /// Wakes the agents as their watch would: soon, late, or not at all.
     private void watch() {
-        ClusterKeys keys = new ClusterKeys(World.NAMESPACE, World.SCOPE);
+        ClusterKeys keys = new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE);
         world.etcd()
                 .watch(
                         changes -> {
@@ -163,16 +163,16 @@ final class Simulation {
         if (!keys.wakes(STRANGER, change.key(), change.before(), change.after())) {
             return;
         }
-        Duration patience = keys.patience(change.key(), change.after());
+        Duration timeout = keys.wakeDelay(change.key(), change.after());
         for (Node node : world.nodes()) {
             boolean own = change.after() != null && key.endsWith("/members/" + node.name());
             if (!own) {
-                wake(node, patience);
+                wake(node, timeout);
             }
         }
     }
 
-    private void wake(Node node, Duration patience) {
+    private void wake(Node node, Duration timeout) {
         long delay = world.network().delayNanos(world.network().etcd(), node.index());
         if (delay == SimNetwork.LOST
                 || wakes.nextInt(PER_THOUSAND) < world.weather().wakeLost()
@@ -181,9 +181,9 @@ final class Simulation {
         }
         world.scheduler()
                 .after(
-                        delay + patience.toNanos(),
+                        delay + timeout.toNanos(),
                         () -> {
-                            Agent agent = node.agent();
+                            SimAgent agent = node.agent();
                             if (agent != null) {
                                 agent.wake();
                             }
@@ -235,7 +235,7 @@ final class Simulation {
         while (!world.isOver() && world.nowNanos() < deadline) {
             world.scheduler().step(deadline);
             checkIfTouched();
-            if (!invariants.isWhole()) {
+            if (!invariants.isHealthy()) {
                 wholeSince = Long.MAX_VALUE;
             } else if (wholeSince == Long.MAX_VALUE) {
                 wholeSince = world.nowNanos();

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 /// whatever the mode, if it was streaming when the old one stopped (I3).
 final class Switchovers {
 
-    private final World world;
+    private final SimWorld world;
     private @Nullable Branch stopped;
     private List<SimInstance> streaming = List.of();
 
-    Switchovers(World world) {
+    Switchovers(SimWorld world) {
         this.world = world;
     }
 
     /// The leader's server is down on account of a request, and the key is being given away.
-    void handsOver(Node node) {
+    void stepsDown(Node node) {
         if (!node.instance().branch().equals(stopped)) {
             stopped = node.instance().branch();
             streaming = node.instance().followersAtStop();
@@ -25,7 +25,7 @@ final class Switchovers {
     }
 
     /// Nobody took over: the leader that was stopped writes on.
-    void goesOn(Branch branch) {
+    void continues(Branch branch) {
         if (branch.equals(stopped)) {
             stopped = null;
         }

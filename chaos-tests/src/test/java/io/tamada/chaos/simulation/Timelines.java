@@ -7,10 +7,10 @@ import java.util.List;
 /// nothing in PostgreSQL could tell which is which.
 final class Timelines {
 
-    private final World world;
+    private final SimWorld world;
     private final List<Branch> all = new ArrayList<>();
 
-    Timelines(World world) {
+    Timelines(SimWorld world) {
         this.world = world;
     }
 

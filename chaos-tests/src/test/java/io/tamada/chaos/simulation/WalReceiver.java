@@ -21,22 +21,22 @@ final class WalReceiver {
     private static final long LATE_NANOS = 5_000_000_000L;
 
     private final SimInstance standby;
-    private final World world;
+    private final SimWorld world;
     private final SplittableRandom random;
     private @Nullable Upstream upstream;
     private @Nullable SimInstance source;
-    private long sourceLife;
+    private long sourceRun;
     private long lastContactNanos;
 
     /// Each start and each new upstream is another turn; what belongs to an older one is void.
-    private long turn;
+    private long generation;
 
-    private boolean newsExpected;
+    private boolean walExpected;
 
     /// Whether the upstream has said that it has no more of this timeline.
     private boolean ending;
 
-    WalReceiver(SimInstance standby, World world, SplittableRandom random) {
+    WalReceiver(SimInstance standby, SimWorld world, SplittableRandom random) {
         this.standby = standby;
         this.world = world;
         this.random = random;
@@ -52,35 +52,35 @@ final class WalReceiver {
 
     /// Whether it is connected to this server, in this server's present life.
     boolean isConnectedTo(SimInstance other) {
-        return source == other && sourceLife == other.life();
+        return source == other && sourceRun == other.run();
     }
 
-    long silenceNanos() {
+    long idleNanos() {
         return world.nowNanos() - lastContactNanos;
     }
 
     void stop() {
-        turn++;
+        generation++;
         upstream = null;
         source = null;
         ending = false;
-        newsExpected = false;
+        walExpected = false;
     }
 
     void follow(@Nullable Upstream target) {
         stop();
         upstream = target;
         if (target != null || world.archive().exists()) {
-            long now = turn;
+            long now = generation;
             standby.machine().after(moment(), () -> attempt(now));
         }
     }
 
     /// The upstream has something to send, or has ended.
-    void expectNews() {
-        if (!newsExpected) {
-            newsExpected = true;
-            long now = turn;
+    void expectWal() {
+        if (!walExpected) {
+            walExpected = true;
+            long now = generation;
             standby.machine().after(moment(), () -> fetch(now));
         }
     }
@@ -92,7 +92,7 @@ final class WalReceiver {
 
     private void attempt(long ofTurn) {
         Upstream target = upstream;
-        if (ofTurn != turn || source != null) {
+        if (ofTurn != generation || source != null) {
             return;
         }
         world.archive().restore(standby);
@@ -102,7 +102,7 @@ final class WalReceiver {
             return;
         }
         source = from;
-        sourceLife = from.life();
+        sourceRun = from.run();
         lastContactNanos = world.nowNanos();
         standby.loseWalMaybe(from);
         take(from);
@@ -112,40 +112,40 @@ final class WalReceiver {
                             standby.name.value(),
                             "streams",
                             "from " + from.name + " " + standby.branch());
-            long now = turn;
+            long now = generation;
             standby.machine().after(HEARTBEAT_NANOS, () -> heartbeat(now));
         }
     }
 
     private void tryAgainLater() {
-        long now = ++turn;
+        long now = ++generation;
         standby.machine().after(RETRY_INTERVAL.toNanos(), () -> attempt(now));
     }
 
     private void heartbeat(long ofTurn) {
-        if (ofTurn == turn && source != null) {
-            look();
+        if (ofTurn == generation && source != null) {
+            poll();
             standby.machine().after(HEARTBEAT_NANOS, () -> heartbeat(ofTurn));
         }
     }
 
     private void fetch(long ofTurn) {
-        if (ofTurn == turn) {
-            newsExpected = false;
-            look();
+        if (ofTurn == generation) {
+            walExpected = false;
+            poll();
         }
     }
 
-    private void look() {
+    private void poll() {
         SimInstance from = source;
         if (from == null) {
             return;
         }
         if (!reaches(from)) {
-            if (silenceNanos() > world.options().pace().walReceiverTimeout()) {
+            if (idleNanos() > world.options().pace().walReceiverTimeout()) {
                 disconnect("no contact");
             }
-        } else if (sourceLife != from.life() || !from.sendsWal()) {
+        } else if (sourceRun != from.run() || !from.sendsWal()) {
             disconnect("the upstream has gone");
         } else {
             lastContactNanos = world.nowNanos();
@@ -168,14 +168,14 @@ final class WalReceiver {
             // The upstream sends the end of the timeline, and both close the stream.
             ending = true;
             from.synchronous().release();
-            long now = turn;
+            long now = generation;
             boolean late = random.nextInt(LATE_ONE_IN) == 0;
             standby.machine().after(late ? random.nextLong(LATE_NANOS) : moment(), () -> end(now));
         }
     }
 
     private void end(long ofTurn) {
-        if (ofTurn == turn && source != null) {
+        if (ofTurn == generation && source != null) {
             disconnect("the timeline has ended before the own WAL does");
         }
     }
@@ -184,7 +184,7 @@ final class WalReceiver {
         world.trace().line(standby.name.value(), "unstreams", why);
         source = null;
         ending = false;
-        newsExpected = false;
+        walExpected = false;
         tryAgainLater();
     }
 }

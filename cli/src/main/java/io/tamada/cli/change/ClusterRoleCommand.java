@@ -1,10 +1,10 @@
 package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.Moment;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
+import io.tamada.command.TimeArgument;
+import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /// Lets a whole cluster follow another one, or stand alone again.
 public abstract class ClusterRoleCommand extends ControlCommand {
 
-    private static final Duration DONE_WITHIN = Duration.ofMinutes(10);
+    private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
     private @Nullable String scope;
@@ -75,9 +75,9 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         }
 
         @Override
-        public void run(StoreOptions store) throws StoreOptions.Failure {
+        public void run(DcsOptions store) throws DcsOptions.CommandException {
             if (host == null && port == null && restoreCommand == null) {
-                throw new StoreOptions.Failure(
+                throw new DcsOptions.CommandException(
                         1, "At least --host, --port or --restore-command should be specified");
             }
             Map<String, @Nullable Object> part = new LinkedHashMap<>();
@@ -101,21 +101,22 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         }
 
         @Override
-        public void run(StoreOptions store) throws StoreOptions.Failure {
+        public void run(DcsOptions store) throws DcsOptions.CommandException {
             change(store, null);
         }
     }
 
     /// @param standby what becomes of `standby_cluster`; null takes it away.
-    void change(StoreOptions store, @Nullable Map<String, ?> standby) throws StoreOptions.Failure {
-        Place place = place(store, scope);
+    void change(DcsOptions store, @Nullable Map<String, ?> standby)
+            throws DcsOptions.CommandException {
+        ClusterContext place = place(store, scope);
         Member leader = place.leader();
         if (leader == null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "Cluster has no leader, " + verb + "ion is not possible");
         }
         if (leader.role() == wanted) {
-            throw new StoreOptions.Failure(1, "Cluster is already in the required state");
+            throw new DcsOptions.CommandException(1, "Cluster is already in the required state");
         }
         showTopology(place);
         confirm(
@@ -123,9 +124,10 @@ public abstract class ClusterRoleCommand extends ControlCommand {
                 "Aborted cluster " + verb + "ion");
         Map<String, @Nullable Object> patch = new HashMap<>();
         patch.put("standby_cluster", standby);
-        MemberApi.Answer answer = place.api().send(leader, "PATCH", "/config", json(patch));
+        MemberApi.MemberApiResponse answer =
+                place.api().send(leader, "PATCH", "/config", json(patch));
         if (answer.status() != 200) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1,
                     "Failed to %se %s cluster: /config PATCH status code=%d, (%s)"
                             .formatted(verb, place.scope(), answer.status(), answer.text()));
@@ -134,22 +136,26 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         printTable(place);
     }
 
-    private void await(Place place, Member before) throws StoreOptions.Failure {
-        long end = System.nanoTime() + DONE_WITHIN.toNanos();
+    private void await(ClusterContext place, Member before) throws DcsOptions.CommandException {
+        long end = System.nanoTime() + COMPLETION_TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {
-            ClusterView view = place.look();
+            ClusterView view = place.refresh();
             if (isDone(view, before, wanted)) {
-                print(Moment.stamp() + " cluster is successfully " + verb + "ed\n");
+                print(TimeArgument.stamp() + " cluster is successfully " + verb + "ed\n");
                 return;
             }
-            print(Moment.stamp() + " " + sight(view, before) + "\n");
-            if (!Watch.slept(1)) {
+            print(TimeArgument.stamp() + " " + describeState(view, before) + "\n");
+            if (!WatchOptions.slept(1)) {
                 return;
             }
         }
-        throw new StoreOptions.Failure(
+        throw new DcsOptions.CommandException(
                 1,
-                "the cluster is not yet " + verb + "ed after " + DONE_WITHIN.toMinutes() + " min");
+                "the cluster is not yet "
+                        + verb
+                        + "ed after "
+                        + COMPLETION_TIMEOUT.toMinutes()
+                        + " min");
     }
 
     /// The leader does what it should, and the one that led before is back.
@@ -163,7 +169,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
                 || (former != null && former.state() == MemberState.RUNNING);
     }
 
-    private static String sight(ClusterView view, Member before) {
+    private static String describeState(ClusterView view, Member before) {
         Member leader = view.leaderMember();
         StringBuilder text = new StringBuilder("cluster is unlocked: ");
         text.append(view.leader() == null ? "True" : "False");

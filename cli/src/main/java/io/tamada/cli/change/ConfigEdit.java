@@ -4,12 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreOptions;
 import io.tamada.config.YamlDocument;
 import io.tamada.config.YamlText;
-import io.tamada.rest.control.Body;
 import io.tamada.rest.control.ConfigPatch;
+import io.tamada.rest.control.JsonBody;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,21 +27,21 @@ final class ConfigEdit {
     /// A YAML text as the document that it stands for.
     ///
     /// @param source what errors call the text.
-    static ObjectNode read(String yaml, String source) throws StoreOptions.Failure {
+    static ObjectNode read(String yaml, String source) throws DcsOptions.CommandException {
         JsonNode node = node(yaml, source);
         if (node instanceof ObjectNode object) {
             return object;
         }
-        throw new StoreOptions.Failure(
+        throw new DcsOptions.CommandException(
                 ExitCodes.BAD_CONFIGURATION,
                 source + ": found no settings, expected a mapping (key: value)");
     }
 
-    private static JsonNode node(String yaml, String source) throws StoreOptions.Failure {
+    private static JsonNode node(String yaml, String source) throws DcsOptions.CommandException {
         return switch (YamlDocument.parse(yaml, source)) {
-            case YamlDocument.Result.Read(var value) -> asStored(value);
-            case YamlDocument.Result.Refused(var errors) ->
-                    throw new StoreOptions.Failure(
+            case YamlDocument.YamlResult.Read(var value) -> asStored(value);
+            case YamlDocument.YamlResult.Refused(var errors) ->
+                    throw new DcsOptions.CommandException(
                             ExitCodes.BAD_CONFIGURATION, String.join("\n", errors));
         };
     }
@@ -49,7 +49,7 @@ final class ConfigEdit {
     /// By way of its text, so that the same number is the same node wherever it came from.
     private static JsonNode asStored(@Nullable Object value) {
         try {
-            ObjectNode wrapped = Body.parse("{\"v\":" + MAPPER.writeValueAsString(value) + "}");
+            ObjectNode wrapped = JsonBody.parse("{\"v\":" + MAPPER.writeValueAsString(value) + "}");
             if (wrapped != null) {
                 return wrapped.get("v");
             }
@@ -68,12 +68,13 @@ final class ConfigEdit {
 
     /// The document with each `path=value` set. A path has dots; what follows
     /// `postgresql.parameters` is one name, because the names of parameters have dots, too.
-    static ObjectNode set(ObjectNode document, List<String> pairs) throws StoreOptions.Failure {
+    static ObjectNode set(ObjectNode document, List<String> pairs)
+            throws DcsOptions.CommandException {
         ObjectNode changed = document.deepCopy();
         for (String pair : pairs) {
             int equals = pair.indexOf('=');
             if (equals < 0) {
-                throw new StoreOptions.Failure(1, "Invalid parameter setting " + pair);
+                throw new DcsOptions.CommandException(1, "Invalid parameter setting " + pair);
             }
             List<String> path =
                     new ArrayList<>(List.of(pair.substring(0, equals).strip().split("\\.", -1)));

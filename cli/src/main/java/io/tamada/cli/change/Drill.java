@@ -18,18 +18,18 @@ enum Drill {
     SERVER("kills the server of %s"),
     NODE("kills the server of %s, and stops its agent until another member leads");
 
-    private final String deed;
+    private final String description;
 
-    Drill(String deed) {
-        this.deed = deed;
+    Drill(String description) {
+        this.description = description;
     }
 
-    String word() {
+    String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    String deed(MemberName leader) {
-        return deed.formatted(leader);
+    String description(MemberName leader) {
+        return description.formatted(leader);
     }
 
     /// Why it could hurt more than it has to; null when it would not.
@@ -45,15 +45,15 @@ enum Drill {
             return config.pause() ? "the cluster is paused" : "a switchover is asked for already";
         }
         for (Member member : view.members()) {
-            String trouble =
+            String problem =
                     member.pendingRestart()
                             ? "it waits for a restart, which the drill could bring about"
                             : MemberHealth.lagBytes(view, member)
                                             > config.maximumLagOnFailoverBytes()
                                     ? "it is too far behind"
-                                    : MemberHealth.trouble(view, member);
-            if (trouble != null) {
-                return member.name() + ": " + trouble;
+                                    : MemberHealth.problem(view, member);
+            if (problem != null) {
+                return member.name() + ": " + problem;
             }
         }
         if (this != RESTART

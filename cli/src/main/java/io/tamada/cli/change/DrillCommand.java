@@ -1,13 +1,13 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.run.SoleAgent;
+import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.command.Watch;
+import io.tamada.command.WatchOptions;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
@@ -18,12 +18,12 @@ import io.tamada.features.observability.command.ClusterEvents;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.platform.supervision.LaterSignal;
+import io.tamada.platform.supervision.DelayedSignal;
 import io.tamada.postgres.drill.DrillTable;
 import io.tamada.postgres.drill.DrillWriter;
 import io.tamada.postgres.server.InstanceProcesses;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.rest.control.StartCheck;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.control.TrialStartCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +51,9 @@ import picocli.CommandLine.Parameters;
 public final class DrillCommand extends ControlCommand {
 
     private static final Duration FIRST_WRITES = Duration.ofSeconds(15);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int SOME_WRITES = 30;
-    private static final double LOOK_AGAIN_SECONDS = 0.5;
+    private static final double POLL_INTERVAL_SECONDS = 0.5;
 
     @Parameters(
             arity = "0..1",
@@ -73,7 +73,7 @@ public final class DrillCommand extends ControlCommand {
     private @Nullable Path output;
 
     @Override
-    public void run(StoreOptions store) throws Failure {
+    public void run(DcsOptions store) throws CommandException {
         AgentSettings agent = store.requireAgent();
         Instant began = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         Path file =
@@ -81,7 +81,7 @@ public final class DrillCommand extends ControlCommand {
                         ? output
                         : Path.of("tamada-drill-" + began.toString().replace(":", "") + ".md");
         if (Files.exists(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
-            throw new Failure(
+            throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "--output: found "
                             + file
@@ -89,10 +89,10 @@ public final class DrillCommand extends ControlCommand {
         }
         confirm(
                 "This drill %s. Applications notice it. Go on?"
-                        .formatted(drill.deed(leader(place(store, null), agent).name())),
+                        .formatted(drill.description(leader(place(store, null), agent).name())),
                 "Aborted drill");
         // The answer may have taken its time.
-        Place place = place(store, null);
+        ClusterContext place = place(store, null);
         Member leader = leader(place, agent);
         List<Upstream> servers = addresses(place, Member::connUrl);
         try (DrillTable table =
@@ -110,58 +110,61 @@ public final class DrillCommand extends ControlCommand {
             }
             long lastEvent = ClusterEvents.read(place.settings()).last();
             awaitWrites(writers, FIRST_WRITES);
-            String said = rehearse(place, leader, agent, writers);
-            boolean whole = awaitWhole(place);
+            String reported = runDrill(place, leader, agent, writers);
+            boolean whole = awaitHealthy(place);
             String report =
                     "# Drill of %s at %s\n\nThe drill %s.\n\n%s\n%s\n%s"
                             .formatted(
                                     place.scope(),
                                     began,
-                                    drill.deed(leader.name()),
+                                    drill.description(leader.name()),
                                     table(writers),
-                                    said,
+                                    reported,
                                     events(place, lastEvent));
             print(report);
             Files.writeString(file, report, StandardOpenOption.CREATE_NEW);
             print("\nThis report is in " + file + "\n");
             if (!whole) {
-                throw new Failure(1, "not every member is back; `tamada why` says more");
+                throw new CommandException(1, "not every member is back; `tamada why` says more");
             }
         } catch (IOException failure) {
-            throw new Failure(1, FileFailure.text(failure));
+            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         }
     }
 
     /// Refuses where the drill could hurt.
-    private Member leader(Place place, AgentSettings agent) throws Failure {
+    private Member leader(ClusterContext place, AgentSettings agent) throws CommandException {
         String whyNot = drill.whyNot(place.view(), agent.name(), acceptsLoss);
         if (whyNot != null) {
-            throw new Failure(1, "the drill `%s` is refused: %s".formatted(drill.word(), whyNot));
+            throw new CommandException(
+                    1, "the drill `%s` is refused: %s".formatted(drill.label(), whyNot));
         }
         Member leader = Objects.requireNonNull(place.leader());
         for (Member member : place.view().members()) {
             JsonNode status = place.api().get(member, "/patroni").json();
             if (status == null) {
-                throw new Failure(
+                throw new CommandException(
                         1,
                         "the drill is refused: the agent of " + member.name() + " does not answer");
             }
-            StartCheck.Result start =
+            TrialStartCheck.TrialStartResult start =
                     member.equals(leader)
-                            ? StartCheck.Result.parse(
-                                    place.api().send(member, "POST", StartCheck.PATH, "{}").text())
+                            ? TrialStartCheck.TrialStartResult.parse(
+                                    place.api()
+                                            .send(member, "POST", TrialStartCheck.PATH, "{}")
+                                            .text())
                             : null;
             if (start != null && start.fails()) {
-                throw new Failure(
+                throw new CommandException(
                         1,
                         "the drill is refused: PostgreSQL on %s would not start again: %s"
                                 .formatted(member.name(), start.summary()));
             }
             if (drill == Drill.NODE
                     && status.at("/tamada/watchdog/state").asText().equals("armed")) {
-                throw new Failure(
+                throw new CommandException(
                         1, "the drill `node` is refused: the watchdog would reset the machine");
             }
         }
@@ -169,7 +172,7 @@ public final class DrillCommand extends ControlCommand {
     }
 
     /// The leader's comes last: its pooler does not outlive its node.
-    private static List<Upstream> addresses(Place place, Function<Member, String> url) {
+    private static List<Upstream> addresses(ClusterContext place, Function<Member, String> url) {
         return place.everybody().reversed().stream()
                 .map(url)
                 .flatMap(one -> Stream.ofNullable(Upstream.ofConnUrl(one)))
@@ -177,70 +180,73 @@ public final class DrillCommand extends ControlCommand {
     }
 
     /// @return what the cluster has answered.
-    private String rehearse(
-            Place place, Member leader, AgentSettings agent, Map<String, DrillWriter> writers)
-            throws Failure, IOException, InterruptedException {
+    private String runDrill(
+            ClusterContext place,
+            Member leader,
+            AgentSettings agent,
+            Map<String, DrillWriter> writers)
+            throws CommandException, IOException, InterruptedException {
         if (drill == Drill.SERVER || drill == Drill.NODE) {
             kill(agent.postgresql().dataDirectory(), writers);
             return "Writes go on.\n";
         }
-        MemberApi.Answer answer =
+        MemberApi.MemberApiResponse answer =
                 place.api()
                         .send(
                                 leader,
                                 "POST",
-                                "/" + drill.word(),
+                                "/" + drill.label(),
                                 json(
                                         drill == Drill.SWITCHOVER
                                                 ? Map.of("leader", leader.name().value())
                                                 : Map.of()));
-        if (!answer.isGood()) {
-            throw new Failure(1, answer.text());
+        if (!answer.isSuccess()) {
+            throw new CommandException(1, answer.text());
         }
-        awaitWrites(writers, PATIENCE);
+        awaitWrites(writers, TIMEOUT);
         return answer.text() + "\n";
     }
 
     private void kill(Path data, Map<String, DrillWriter> writers)
-            throws Failure, IOException, InterruptedException {
-        ProcessHandle agent = SoleAgent.find(PostgresSettings.beside(data));
+            throws CommandException, IOException, InterruptedException {
+        ProcessHandle agent = SingleAgentCheck.find(InstanceSettings.stateDirectoryOf(data));
         List<Long> server = new InstanceProcesses(data).find();
         if (agent == null || server.isEmpty()) {
-            throw new Failure(
+            throw new CommandException(
                     1,
                     "agent and server of "
                             + data
                             + " cannot be seen: run the drill on their machine, as the owner of the data");
         }
         // The agent goes on whatever becomes of this command.
-        Runnable callOff = LaterSignal.arm(agent.pid(), "CONT", PATIENCE);
+        Runnable callOff = DelayedSignal.arm(agent.pid(), "CONT", TIMEOUT);
         try {
             if (drill == Drill.NODE) {
                 var _ = PosixKill.signal(agent.pid(), PosixKill.SIGSTOP);
             }
             server.forEach(pid -> PosixKill.signal(pid, PosixKill.SIGKILL));
-            awaitWrites(writers, PATIENCE);
+            awaitWrites(writers, TIMEOUT);
         } finally {
             var _ = PosixKill.signal(agent.pid(), PosixKill.SIGCONT);
             callOff.run();
         }
     }
 
-    private static void awaitWrites(Map<String, DrillWriter> writers, Duration patience)
+    private static void awaitWrites(Map<String, DrillWriter> writers, Duration timeout)
             throws IOException, InterruptedException {
         for (DrillWriter writer : writers.values()) {
-            writer.awaitWrites(SOME_WRITES, patience);
+            writer.awaitWrites(SOME_WRITES, timeout);
         }
     }
 
-    private static boolean awaitWhole(Place place) throws Failure {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() - endNanos < 0 && Watch.slept(LOOK_AGAIN_SECONDS)) {
-            ClusterView now = place.look();
+    private static boolean awaitHealthy(ClusterContext place) throws CommandException {
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+            ClusterView now = place.refresh();
             if (place.view().members().stream()
                     .allMatch(
                             member ->
-                                    MemberHealth.trouble(now, now.member(member.name())) == null)) {
+                                    MemberHealth.problem(now, now.member(member.name())) == null)) {
                 return true;
             }
         }
@@ -252,7 +258,7 @@ public final class DrillCommand extends ControlCommand {
                 new StringBuilder(
                         "| writer | interruption | failed transactions | lost rows | acknowledged |\n|---|--:|--:|--:|--:|\n");
         for (Map.Entry<String, DrillWriter> writer : writers.entrySet()) {
-            DrillWriter.Outcome seen = writer.getValue().end();
+            DrillWriter.DrillResult seen = writer.getValue().end();
             text.append(
                     "| %s | %d ms | %d | %d | %d |\n"
                             .formatted(
@@ -265,7 +271,7 @@ public final class DrillCommand extends ControlCommand {
         return text.toString();
     }
 
-    private static String events(Place place, long after) throws Failure {
+    private static String events(ClusterContext place, long after) throws CommandException {
         StringBuilder text = new StringBuilder();
         for (ClusterEvent event : ClusterEvents.read(place.settings()).after(after)) {
             text.append("    ").append(ClusterEvents.line(event)).append('\n');

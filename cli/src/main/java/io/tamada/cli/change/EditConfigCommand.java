@@ -2,16 +2,16 @@ package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.cli.editor.Editor;
-import io.tamada.command.Dialogue;
-import io.tamada.command.Operator;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.command.Prompter;
 import io.tamada.command.UnifiedDiff;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ConfigChange.Author;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "edit-config",
         description = "Edit the dynamic configuration; without options in $EDITOR.",
         footer = {"", "Example: tamada -c /etc/patroni/config.yml edit-config -s ttl=20 --force"})
-public final class EditConfigCommand extends StoreCommand {
+public final class EditConfigCommand extends DcsCommand {
 
     private static final String YAML = "a YAML file";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -78,17 +78,17 @@ public final class EditConfigCommand extends StoreCommand {
     private record Edit(ObjectNode document, String text, @Nullable Path file) {}
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
-        String name = StoreOptions.scope(scope, settings);
-        StoredConfig stored = StoreOptions.read(settings, name).seen().config();
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
+        String name = DcsOptions.scope(scope, settings);
+        StoredConfig stored = DcsOptions.read(settings, name).seen().config();
         if (stored == null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "The config key does not exist in the cluster " + name);
         }
-        ObjectNode before = Body.parse(stored.json());
+        ObjectNode before = JsonBody.parse(stored.json());
         if (before == null) {
-            throw new StoreOptions.Failure(1, "the config key holds no JSON object");
+            throw new DcsOptions.CommandException(1, "the config key holds no JSON object");
         }
         Edit edit = edit(before, name);
         if (edit.document().equals(before)) {
@@ -112,10 +112,10 @@ public final class EditConfigCommand extends StoreCommand {
         remove(edit.file());
     }
 
-    private Edit edit(ObjectNode before, String name) throws StoreOptions.Failure {
+    private Edit edit(ObjectNode before, String name) throws DcsOptions.CommandException {
         ObjectNode wanted = before;
         if (replacement != null) {
-            wanted = ConfigEdit.merged(Body.empty(), file(replacement));
+            wanted = ConfigEdit.merged(JsonBody.empty(), file(replacement));
         }
         if (applied != null) {
             wanted = ConfigEdit.merged(wanted, file(applied));
@@ -131,32 +131,32 @@ public final class EditConfigCommand extends StoreCommand {
         Path edited = edited(ConfigEdit.text(before), name);
         String text = text(edited.toString(), YAML);
         ObjectNode document = ConfigEdit.read(text, edited.toString());
-        return new Edit(ConfigEdit.merged(Body.empty(), document), text, edited);
+        return new Edit(ConfigEdit.merged(JsonBody.empty(), document), text, edited);
     }
 
-    private static Path edited(String text, String name) throws StoreOptions.Failure {
+    private static Path edited(String text, String name) throws DcsOptions.CommandException {
         Editor editor = Editor.of(System.getenv("EDITOR"), System.getenv("PATH"));
         if (editor == null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "EDITOR environment variable is not set. editor or vi are not available");
         }
         try {
             return editor.edit(text, name);
         } catch (IOException failed) {
-            throw new StoreOptions.Failure(1, String.valueOf(failed.getMessage()));
+            throw new DcsOptions.CommandException(1, String.valueOf(failed.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new StoreOptions.Failure(1, "interrupted");
+            throw new DcsOptions.CommandException(1, "interrupted");
         }
     }
 
-    private static ObjectNode file(String name) throws StoreOptions.Failure {
+    private static ObjectNode file(String name) throws DcsOptions.CommandException {
         return ConfigEdit.read(
                 text(name, YAML), name.equals(STANDARD_INPUT) ? "standard input" : name);
     }
 
     private void showChanges(String before, String after) {
-        boolean coloured = Dialogue.isTerminal() && System.getenv("NO_COLOR") == null;
+        boolean coloured = Prompter.isTerminal() && System.getenv("NO_COLOR") == null;
         for (String line : UnifiedDiff.of(before, after)) {
             print((coloured ? coloured(line) : line) + "\n");
         }
@@ -171,44 +171,45 @@ public final class EditConfigCommand extends StoreCommand {
         };
     }
 
-    private void judge(StoreOptions store, String before, Edit edit) throws StoreOptions.Failure {
-        ConfigTrial.Verdict verdict =
-                ConfigTrial.of(before, Body.write(edit.document()), store.agent());
+    private void judge(DcsOptions store, String before, Edit edit)
+            throws DcsOptions.CommandException {
+        ConfigTrial.TrialResult verdict =
+                ConfigTrial.of(before, JsonBody.write(edit.document()), store.agent());
         if (edit.document().at("/postgresql/parameters").isObject()
                 || edit.document().at("/postgresql/pg_hba").isArray()) {
             verdict.notes().forEach(this::warn);
         }
-        verdict.doubts().forEach(this::warn);
-        if (!verdict.mistakes().isEmpty()) {
-            throw new StoreOptions.Failure(
-                    1, String.join("\n", verdict.mistakes()) + kept(edit.file()));
+        verdict.warnings().forEach(this::warn);
+        if (!verdict.errors().isEmpty()) {
+            throw new DcsOptions.CommandException(
+                    1, String.join("\n", verdict.errors()) + kept(edit.file()));
         }
     }
 
-    private static void write(StoreSettings settings, String name, Edit edit, long revision)
-            throws StoreOptions.Failure {
-        WriteOutcome outcome =
-                StoreOptions.ask(
+    private static void write(DcsSettings settings, String name, Edit edit, long revision)
+            throws DcsOptions.CommandException {
+        WriteResult result =
+                DcsOptions.query(
                         settings,
                         name,
                         control ->
                                 control.replaceConfig(
-                                        Body.write(edit.document()),
+                                        JsonBody.write(edit.document()),
                                         revision,
                                         new Author(
-                                                Operator.name(),
+                                                OperatorIdentity.name(),
                                                 "tamada edit-config",
                                                 Instant.now().toEpochMilli()),
                                         TIMEOUT));
-        switch (outcome) {
-            case WriteOutcome.Done() -> {}
-            case WriteOutcome.Refused _ ->
-                    throw new StoreOptions.Failure(
+        switch (result) {
+            case WriteResult.Done() -> {}
+            case WriteResult.Refused _ ->
+                    throw new DcsOptions.CommandException(
                             1,
                             "Config modification aborted due to concurrent changes"
                                     + kept(edit.file()));
-            case WriteOutcome.Unknown(String reason) ->
-                    throw new StoreOptions.Failure(
+            case WriteResult.Unknown(String reason) ->
+                    throw new DcsOptions.CommandException(
                             1,
                             "it is not known whether the configuration was changed: "
                                     + reason
@@ -220,13 +221,13 @@ public final class EditConfigCommand extends StoreCommand {
         return file == null ? "" : "\nWhat was edited is in " + file;
     }
 
-    private static void remove(@Nullable Path file) throws StoreOptions.Failure {
+    private static void remove(@Nullable Path file) throws DcsOptions.CommandException {
         try {
             if (file != null) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException stays) {
-            throw new StoreOptions.Failure(1, "cannot remove " + file);
+            throw new DcsOptions.CommandException(1, "cannot remove " + file);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.Moment;
 import io.tamada.command.RoleChoice;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.member.Member;
 import java.time.Duration;
@@ -33,37 +33,37 @@ public final class FlushCommand extends ControlCommand {
             arity = "2..*",
             paramLabel = "CLUSTER [MEMBER...] restart|switchover",
             description = "Whose plans, and which.")
-    private List<String> words = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = {"-r", "--role"},
             defaultValue = "any",
-            converter = RoleChoice.Converter.class,
-            completionCandidates = RoleChoice.Words.class,
+            converter = RoleChoice.RoleConverter.class,
+            completionCandidates = RoleChoice.RoleCandidates.class,
             description = "Only of members with this role: ${COMPLETION-CANDIDATES}.")
     private RoleChoice role = RoleChoice.ANY;
 
     @Spec private @Nullable CommandSpec own;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        switch (words.getLast()) {
-            case "restart" -> restarts(place(store, words.getFirst()));
-            case "switchover" -> switchover(place(store, words.getFirst()));
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        switch (arguments.getLast()) {
+            case "restart" -> restarts(place(store, arguments.getFirst()));
+            case "switchover" -> switchover(place(store, arguments.getFirst()));
             default -> {
                 if (own != null) {
                     throw new ParameterException(
                             own.commandLine(),
                             "found '"
-                                    + words.getLast()
+                                    + arguments.getLast()
                                     + "' at the end, expected restart or switchover");
                 }
             }
         }
     }
 
-    private void restarts(Place place) throws StoreOptions.Failure {
-        List<Member> members = members(place, role, words.subList(1, words.size() - 1));
+    private void restarts(ClusterContext place) throws DcsOptions.CommandException {
+        List<Member> members = members(place, role, arguments.subList(1, arguments.size() - 1));
         confirm("flush", members);
         for (Member member : members) {
             if (member.scheduledRestart() == null) {
@@ -71,7 +71,7 @@ public final class FlushCommand extends ControlCommand {
                 boolean cancelled =
                         member.isTamada()
                                 && member.role().isLeading()
-                                && place.api().send(member, "DELETE", "/restart", "").isGood();
+                                && place.api().send(member, "DELETE", "/restart", "").isSuccess();
                 print(
                         (cancelled
                                         ? "Success: cancelled the waiting restart of member "
@@ -87,16 +87,17 @@ public final class FlushCommand extends ControlCommand {
         }
     }
 
-    private void switchover(Place place) throws StoreOptions.Failure {
+    private void switchover(ClusterContext place) throws DcsOptions.CommandException {
         FailoverRequest request = place.view().failover();
         if (request == null || !request.isCancellable()) {
             print("No pending scheduled switchover\n");
             return;
         }
         for (Member member : place.everybody()) {
-            MemberApi.Answer answer = place.api().send(member, "DELETE", "/switchover", "");
+            MemberApi.MemberApiResponse answer =
+                    place.api().send(member, "DELETE", "/switchover", "");
             if (answer.status() == 200 || answer.status() == 404) {
-                print((answer.isGood() ? "Success: " : "Failed: ") + answer.text() + "\n");
+                print((answer.isSuccess() ? "Success: " : "Failed: ") + answer.text() + "\n");
                 return;
             }
             if (answer.status() == 0) {
@@ -109,9 +110,9 @@ public final class FlushCommand extends ControlCommand {
         }
         print(
                 "%s Could not find any accessible member of cluster %s%n"
-                        .formatted(Moment.stamp(), place.scope()));
-        StoreOptions.require(
-                StoreOptions.ask(
+                        .formatted(TimeArgument.stamp(), place.scope()));
+        DcsOptions.require(
+                DcsOptions.query(
                         place.settings(),
                         place.scope(),
                         control -> control.clearRequest(request.revision(), TIMEOUT)));

@@ -3,9 +3,9 @@ package io.tamada.cli.change;
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.Moment;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
@@ -39,7 +39,7 @@ public abstract class LeaderCommand extends ControlCommand {
             name = "switchover",
             description = "Let another member lead, in order.",
             footer = {"", "Example: tamada switchover --candidate node2 --force -c CONFIG.yml"})
-    public static final class Switchover extends LeaderCommand {
+    public static final class SwitchoverCommand extends LeaderCommand {
 
         @Option(
                 names = {"--leader", "--primary", "--master"},
@@ -62,22 +62,25 @@ public abstract class LeaderCommand extends ControlCommand {
         private boolean allowSlotLoss;
 
         @Override
-        public void run(StoreOptions store) throws StoreOptions.Failure {
-            Place place = place(store, scope);
+        public void run(DcsOptions store) throws DcsOptions.CommandException {
+            ClusterContext place = place(store, scope);
             showTopology(place);
             Member now = place.leader();
             if (now == null) {
-                throw new StoreOptions.Failure(1, "This cluster has no leader");
+                throw new DcsOptions.CommandException(1, "This cluster has no leader");
             }
             String from = leader;
             if (from == null) {
                 from = now.name().value();
                 boolean follows =
                         place.view().config() != null && place.view().config().standbyCluster();
-                from = force ? from : dialogue().ask(follows ? "Standby Leader" : "Primary", from);
+                from =
+                        force
+                                ? from
+                                : dialogue().prompt(follows ? "Standby Leader" : "Primary", from);
             }
             if (!from.equals(now.name().value())) {
-                throw new StoreOptions.Failure(
+                throw new DcsOptions.CommandException(
                         1,
                         "Member %s is not the leader of cluster %s".formatted(from, place.scope()));
             }
@@ -87,14 +90,15 @@ public abstract class LeaderCommand extends ControlCommand {
             if (at == null && !force) {
                 at =
                         dialogue()
-                                .ask(
+                                .prompt(
                                         "When should the switchover take place (e.g. %s ) "
-                                                .formatted(Moment.inAnHour()),
+                                                .formatted(TimeArgument.inAnHour()),
                                         "now");
             }
-            at = Moment.parse(at, ZoneId.systemDefault());
+            at = TimeArgument.parse(at, ZoneId.systemDefault());
             if (at != null && place.isPaused()) {
-                throw new StoreOptions.Failure(1, "Can't schedule switchover in the paused state");
+                throw new DcsOptions.CommandException(
+                        1, "Can't schedule switchover in the paused state");
             }
             if (at == null) {
                 confirm(
@@ -128,7 +132,7 @@ public abstract class LeaderCommand extends ControlCommand {
             name = "failover",
             description = "Let a member lead whose leader is dead; its last commits may be lost.",
             footer = {"", "Example: tamada failover --candidate node2 -c CONFIG.yml"})
-    public static final class Failover extends LeaderCommand {
+    public static final class FailoverCommand extends LeaderCommand {
 
         @Option(
                 names = {"--former-primary-is-off"},
@@ -137,20 +141,20 @@ public abstract class LeaderCommand extends ControlCommand {
         private boolean formerPrimaryIsOff;
 
         @Override
-        public void run(StoreOptions store) throws StoreOptions.Failure {
-            Place place = place(store, scope);
+        public void run(DcsOptions store) throws DcsOptions.CommandException {
+            ClusterContext place = place(store, scope);
             showTopology(place);
             String to = candidate(place, "failover");
             if (to.isEmpty()) {
-                throw new StoreOptions.Failure(
+                throw new DcsOptions.CommandException(
                         1, "Failover could be performed only to a specific candidate");
             }
             Member wanted = place.member(to);
             Member leader = place.leader();
             if (leader != null && !force) {
-                MemberApi.Answer alive = place.api().get(leader, "/primary");
-                if (alive.isGood()) {
-                    throw new StoreOptions.Failure(
+                MemberApi.MemberApiResponse alive = place.api().get(leader, "/primary");
+                if (alive.isSuccess()) {
+                    throw new DcsOptions.CommandException(
                             1,
                             ("%s leads and is well (%s/primary: %d): use switchover, which loses"
                                             + " nothing, or --force")
@@ -191,7 +195,8 @@ public abstract class LeaderCommand extends ControlCommand {
         }
     }
 
-    void confirmAsynchronous(Place place, Member candidate) throws StoreOptions.Failure {
+    void confirmAsynchronous(ClusterContext place, Member candidate)
+            throws DcsOptions.CommandException {
         ClusterConfig config = place.view().config();
         SyncState sync = place.view().sync();
         if (config != null
@@ -206,7 +211,7 @@ public abstract class LeaderCommand extends ControlCommand {
     }
 
     /// Who is to lead, asked for where nobody is named; empty for whoever fits best.
-    String candidate(Place place, String action) throws StoreOptions.Failure {
+    String candidate(ClusterContext place, String action) throws DcsOptions.CommandException {
         String now = place.view().leader() == null ? "" : place.view().leader().name().value();
         List<String> others =
                 place.view().members().stream()
@@ -216,19 +221,19 @@ public abstract class LeaderCommand extends ControlCommand {
                         .sorted()
                         .toList();
         if (others.isEmpty()) {
-            throw new StoreOptions.Failure(1, "No candidates found to " + action + " to");
+            throw new DcsOptions.CommandException(1, "No candidates found to " + action + " to");
         }
         String to = candidate;
         if (to == null) {
-            to = force ? "" : dialogue().ask("Candidate " + quoted(others), "");
+            to = force ? "" : dialogue().prompt("Candidate " + quoted(others), "");
         }
         if (!to.isEmpty() && to.equals(now)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1,
                     "Member %s is already the leader of cluster %s".formatted(to, place.scope()));
         }
         if (!to.isEmpty() && !others.contains(to)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1,
                     "Member %s does not exist in cluster %s or is tagged as nofailover"
                             .formatted(to, place.scope()));
@@ -241,18 +246,18 @@ public abstract class LeaderCommand extends ControlCommand {
     }
 
     void finish(
-            Place place,
+            ClusterContext place,
             String path,
             Map<String, Object> body,
             List<Member> asked,
             Duration waitTime)
-            throws StoreOptions.Failure {
-        MemberApi.Answer answer =
+            throws DcsOptions.CommandException {
+        MemberApi.MemberApiResponse answer =
                 place.api()
                         .waitingLonger(waitTime)
-                        .askAny(asked, "POST", path, json(body), this::warn);
-        if (!answer.isGood()) {
-            throw new StoreOptions.Failure(
+                        .sendToAny(asked, "POST", path, json(body), this::warn);
+        if (!answer.isSuccess()) {
+            throw new DcsOptions.CommandException(
                     1,
                     "%s failed, details: %d, %s"
                             .formatted(
@@ -260,7 +265,7 @@ public abstract class LeaderCommand extends ControlCommand {
                                     answer.status(),
                                     answer.text()));
         }
-        print(Moment.stamp() + " " + answer.text() + "\n");
+        print(TimeArgument.stamp() + " " + answer.text() + "\n");
         if (place.view().members().size() == 2) {
             new VoteSettling(place.settings(), line -> print(line + "\n")).afterLeaderChange();
         }

@@ -1,8 +1,8 @@
 package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.RoleChoice;
-import io.tamada.command.StoreOptions;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,17 +22,17 @@ abstract class MembersCommand extends ControlCommand {
     @Option(
             names = {"-r", "--role"},
             defaultValue = "any",
-            converter = RoleChoice.Converter.class,
-            completionCandidates = RoleChoice.Words.class,
+            converter = RoleChoice.RoleConverter.class,
+            completionCandidates = RoleChoice.RoleCandidates.class,
             description = "Only members with this role: ${COMPLETION-CANDIDATES}.")
     private RoleChoice role = RoleChoice.ANY;
 
-    Place place(StoreOptions store) throws StoreOptions.Failure {
+    ClusterContext place(DcsOptions store) throws DcsOptions.CommandException {
         return place(store, names.isEmpty() ? null : names.getFirst());
     }
 
     /// Those that are meant; after the table of all.
-    List<Member> members(Place place) throws StoreOptions.Failure {
+    List<Member> members(ClusterContext place) throws DcsOptions.CommandException {
         return members(place, role, memberNames());
     }
 

@@ -2,16 +2,16 @@ package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.Moment;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
+import io.tamada.command.TimeArgument;
+import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.member.Member;
 import io.tamada.core.time.Durations;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /// Turns maintenance on and off.
 public abstract class PauseCommand extends ControlCommand {
 
-    private static final Duration HEARD_WITHIN = Duration.ofSeconds(60);
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(60);
     private static final int USAGE = 2;
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
@@ -88,7 +88,7 @@ public abstract class PauseCommand extends ControlCommand {
         }
 
         @Override
-        PauseNote note() throws StoreOptions.Failure {
+        PauseNote note() throws DcsOptions.CommandException {
             return new PauseNote(
                     reason == null || reason.isBlank() ? null : reason.strip(),
                     end == null ? null : moment(end.until, end.length));
@@ -106,54 +106,54 @@ public abstract class PauseCommand extends ControlCommand {
     }
 
     /// What is to be known of the pause.
-    PauseNote note() throws StoreOptions.Failure {
+    PauseNote note() throws DcsOptions.CommandException {
         return PauseNote.NONE;
     }
 
     private static @Nullable String moment(@Nullable String until, @Nullable String length)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         OffsetDateTime now = OffsetDateTime.now(ZoneId.systemDefault());
         if (length != null) {
             Duration lasts = Durations.parse(length);
             if (lasts == null || lasts.compareTo(Duration.ofSeconds(1)) < 0) {
-                throw new StoreOptions.Failure(
+                throw new DcsOptions.CommandException(
                         USAGE,
                         "--for: '%s' is no length of time; expected one such as 90min or 2h"
                                 .formatted(length));
             }
-            return Moment.written(now.plus(lasts).truncatedTo(ChronoUnit.SECONDS));
+            return TimeArgument.written(now.plus(lasts).truncatedTo(ChronoUnit.SECONDS));
         }
-        String at = Moment.parse(until, ZoneId.systemDefault());
+        String at = TimeArgument.parse(until, ZoneId.systemDefault());
         if (at == null || !OffsetDateTime.parse(at).isAfter(now)) {
-            throw new StoreOptions.Failure(USAGE, "--until: '%s' is over".formatted(until));
+            throw new DcsOptions.CommandException(USAGE, "--until: '%s' is over".formatted(until));
         }
         return at;
     }
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         PauseNote note = note();
-        Place place = place(store, scope);
+        ClusterContext place = place(store, scope);
         boolean worded = !note.equals(PauseNote.NONE);
         if (place.isPaused() == paused && !worded) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, paused ? "Cluster is already paused" : "Cluster is not paused");
         }
         if (note.until() != null && place.view().members().stream().noneMatch(Member::isTamada)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "no member runs Tamada: nobody would end the pause by itself");
         }
         // A length counts from here, however long it took to find the cluster.
         note = note();
-        MemberApi.Answer last =
-                askAny(
+        MemberApi.MemberApiResponse last =
+                sendToAny(
                         place,
                         place.everybody(),
                         "PATCH",
                         "/config",
-                        Body.write(patch(place, note)));
-        if (!last.isGood()) {
-            throw new StoreOptions.Failure(
+                        JsonBody.write(patch(place, note)));
+        if (!last.isSuccess()) {
+            throw new DcsOptions.CommandException(
                     1,
                     "Failed: %s cluster management status code=%d, (%s)"
                             .formatted(paused ? "pause" : "resume", last.status(), last.text()));
@@ -166,12 +166,13 @@ public abstract class PauseCommand extends ControlCommand {
                         .formatted(done, worded ? ", " + note.text() : ""));
     }
 
-    private ObjectNode patch(Place place, PauseNote note) {
+    private ObjectNode patch(ClusterContext place, PauseNote note) {
         ClusterConfig known = place.view().config();
         ObjectNode config =
                 known == null
-                        ? Body.empty()
-                        : Objects.requireNonNullElseGet(Body.parse(known.json()), Body::empty);
+                        ? JsonBody.empty()
+                        : Objects.requireNonNullElseGet(
+                                JsonBody.parse(known.json()), JsonBody::empty);
         if (!paused) {
             return PausePatch.end(config);
         }
@@ -183,13 +184,13 @@ public abstract class PauseCommand extends ControlCommand {
                         note.until() == null ? before.until() : note.until()));
     }
 
-    private void await(Place place) throws StoreOptions.Failure {
+    private void await(ClusterContext place) throws DcsOptions.CommandException {
         print(
                 "'%s' request sent, waiting until it is recognized by all nodes%n"
                         .formatted(paused ? "pause" : "resume"));
-        long end = System.nanoTime() + HEARD_WITHIN.toNanos();
+        long end = System.nanoTime() + PROPAGATION_TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {
-            ClusterView view = place.look();
+            ClusterView view = place.refresh();
             boolean all = true;
             for (Member member : view.members()) {
                 all &= member.pause() == paused;
@@ -199,10 +200,11 @@ public abstract class PauseCommand extends ControlCommand {
             if (all || isOver) {
                 return;
             }
-            if (!Watch.slept(0.2)) {
+            if (!WatchOptions.slept(0.2)) {
                 return;
             }
         }
-        throw new StoreOptions.Failure(1, "not every member has heard of it within a minute");
+        throw new DcsOptions.CommandException(
+                1, "not every member has heard of it within a minute");
     }
 }

@@ -2,11 +2,11 @@ package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
 import io.tamada.command.RoleChoice;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
+import io.tamada.command.WatchOptions;
 import io.tamada.core.member.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,25 +45,25 @@ public final class ReinitCommand extends ControlCommand {
     private boolean waits;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        Place place = place(store, names.getFirst());
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        ClusterContext place = place(store, names.getFirst());
         List<String> wanted = names.subList(1, names.size());
         List<Member> members = members(place, RoleChoice.REPLICA, wanted);
         if (wanted.isEmpty()) {
             if (force) {
-                throw new StoreOptions.Failure(
+                throw new DcsOptions.CommandException(
                         ExitCodes.BAD_CONFIGURATION,
                         "name the members whose data are to be replaced");
             }
             String name =
                     dialogue()
-                            .ask(
+                            .prompt(
                                     "Which member do you want to reinitialize [%s]?"
                                             .formatted(names(members)),
                                     "");
             members = members.stream().filter(one -> one.name().value().equals(name)).toList();
             if (members.isEmpty()) {
-                throw new StoreOptions.Failure(1, name + " is not a member of cluster");
+                throw new DcsOptions.CommandException(1, name + " is not a member of cluster");
             }
         }
         confirm("reinitialize", members);
@@ -77,15 +77,16 @@ public final class ReinitCommand extends ControlCommand {
             await(place, begun);
         }
         if (begun.size() < members.size()) {
-            throw new StoreOptions.Failure(1, "reinitialize has failed on some members");
+            throw new DcsOptions.CommandException(1, "reinitialize has failed on some members");
         }
     }
 
-    private boolean begins(Place place, Member member) throws StoreOptions.Failure {
+    private boolean begins(ClusterContext place, Member member) throws DcsOptions.CommandException {
         boolean forced = force;
         while (true) {
             String body = json(Map.of("force", forced, "from-leader", fromLeader));
-            MemberApi.Answer answer = place.api().send(member, "POST", "/reinitialize", body);
+            MemberApi.MemberApiResponse answer =
+                    place.api().send(member, "POST", "/reinitialize", body);
             boolean good = report("reinitialize", member, answer);
             if (good
                     || forced
@@ -97,7 +98,7 @@ public final class ReinitCommand extends ControlCommand {
         }
     }
 
-    private void await(Place place, List<Member> begun) {
+    private void await(ClusterContext place, List<Member> begun) {
         List<Member> left = new ArrayList<>(begun);
         int shown = 0;
         while (!left.isEmpty()) {
@@ -105,7 +106,7 @@ public final class ReinitCommand extends ControlCommand {
                 print("Waiting for reinitialize to complete on: " + names(left) + "\n");
                 shown = left.size();
             }
-            if (!Watch.slept(PAUSE_SECONDS)) {
+            if (!WatchOptions.slept(PAUSE_SECONDS)) {
                 return;
             }
             for (Member member : List.copyOf(left)) {
@@ -118,7 +119,7 @@ public final class ReinitCommand extends ControlCommand {
     }
 
     /// Where patronictl looks for the end of the copy alone, its server has to be up again, too.
-    public static boolean isDone(MemberApi.Answer answer) {
+    public static boolean isDone(MemberApi.MemberApiResponse answer) {
         ObjectNode status = answer.json();
         return answer.status() != 0
                 && status != null

@@ -1,7 +1,7 @@
 package io.tamada.cli.change;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.StoreOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
 import java.util.List;
@@ -15,16 +15,16 @@ import picocli.CommandLine.Command;
 public final class ReloadCommand extends MembersCommand {
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        Place place = place(store);
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        ClusterContext place = place(store);
         List<Member> members = members(place);
         confirm("reload", members);
         ClusterConfig config = place.view().config();
         long within = (config == null ? ClusterConfig.DEFAULTS : config).loopWait().toSeconds();
         boolean good = true;
         for (Member member : members) {
-            MemberApi.Answer answer = place.api().send(member, "POST", "/reload", "{}");
-            good &= answer.isGood();
+            MemberApi.MemberApiResponse answer = place.api().send(member, "POST", "/reload", "{}");
+            good &= answer.isSuccess();
             print(
                     switch (answer.status()) {
                                 case 200 -> "No changes to apply on member " + member.name();
@@ -37,7 +37,7 @@ public final class ReloadCommand extends MembersCommand {
                             + "\n");
         }
         if (!good) {
-            throw new StoreOptions.Failure(1, "reload has failed on some members");
+            throw new DcsOptions.CommandException(1, "reload has failed on some members");
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.tamada.cli.change;
 
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.FormatOption;
 import io.tamada.command.MemberRows;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
                 "Remove everything that etcd holds about a cluster; stop its agents before. The"
                         + " data of its members stay.",
         footer = {"", "Example: tamada -c CONFIG.yml remove CLUSTER"})
-public final class RemoveCommand extends StoreCommand {
+public final class RemoveCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String AWARE = "Yes I am aware";
@@ -30,14 +30,14 @@ public final class RemoveCommand extends StoreCommand {
     @Mixin private FormatOption output = new FormatOption();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (scope.replace("/", "").isBlank()) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "found '" + scope + "', expected the name of one cluster");
         }
-        StoreSettings settings = store.settings();
-        StoreOptions.Cluster cluster = StoreOptions.read(settings, scope);
+        DcsSettings settings = store.settings();
+        DcsOptions.Cluster cluster = DcsOptions.read(settings, scope);
         ClusterView view = cluster.view();
         print(new MemberRows(cluster).write(output.format(), false));
         answer(
@@ -55,14 +55,14 @@ public final class RemoveCommand extends StoreCommand {
                     view.leader().name().value(),
                     "You did not specify the current leader of the cluster");
         }
-        StoreOptions.require(
-                StoreOptions.ask(settings, scope, control -> control.removeCluster(TIMEOUT)));
+        DcsOptions.require(
+                DcsOptions.query(settings, scope, control -> control.removeCluster(TIMEOUT)));
     }
 
     private void answer(String question, String expected, String otherwise)
-            throws StoreOptions.Failure {
-        if (!dialogue().ask(question, null).equals(expected)) {
-            throw new StoreOptions.Failure(1, otherwise);
+            throws DcsOptions.CommandException {
+        if (!dialogue().prompt(question, null).equals(expected)) {
+            throw new DcsOptions.CommandException(1, otherwise);
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
-import io.tamada.command.Moment;
 import io.tamada.command.RestartOrder;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.TimeArgument;
 import io.tamada.core.member.Member;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
@@ -81,23 +81,23 @@ public final class RestartCommand extends MembersCommand {
     @Mixin private NoWaitOption noWait = new NoWaitOption();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (rolling) {
             restartRolling(store);
             return;
         }
         refuseIf(!noWait.waits(), "--no-wait can be used only with --rolling");
-        Place place = place(store);
+        ClusterContext place = place(store);
         List<Member> members = new ArrayList<>(members(place));
         if (scheduled == null && !force) {
             scheduled =
                     dialogue()
-                            .ask(
+                            .prompt(
                                     "When should the restart take place (e.g. %s) "
-                                            .formatted(Moment.inAnHour()),
+                                            .formatted(TimeArgument.inAnHour()),
                                     "now");
         }
-        String when = Moment.parse(scheduled, ZoneId.systemDefault());
+        String when = TimeArgument.parse(scheduled, ZoneId.systemDefault());
         if (pending && when == null) {
             members.removeIf(member -> !member.pendingRestart());
         }
@@ -113,23 +113,23 @@ public final class RestartCommand extends MembersCommand {
         if (version == null && !force) {
             version =
                     dialogue()
-                            .ask(
+                            .prompt(
                                     "Restart if the PostgreSQL version is less than provided"
                                             + " (e.g. 9.5.2) ",
                                     "");
         }
         if (when != null && place.isPaused()) {
-            throw new StoreOptions.Failure(1, "Can't schedule restart in the paused state");
+            throw new DcsOptions.CommandException(1, "Can't schedule restart in the paused state");
         }
         send(place, RestartOrder.of(members), when);
     }
 
-    private void restartRolling(StoreOptions store) throws StoreOptions.Failure {
+    private void restartRolling(DcsOptions store) throws DcsOptions.CommandException {
         refuseIf(one, "--any cannot be used with --rolling; name the members to restart instead");
         refuseIf(
                 scheduled != null && !scheduled.strip().equalsIgnoreCase("now"),
                 "--scheduled cannot be used with --rolling, which always starts at once");
-        Place place = place(store);
+        ClusterContext place = place(store);
         for (String name : memberNames()) {
             refuseIf(
                     place.view().member(name) == null,
@@ -164,14 +164,15 @@ public final class RestartCommand extends MembersCommand {
         }
     }
 
-    private static void refuseIf(boolean invalid, String message) throws StoreOptions.Failure {
+    private static void refuseIf(boolean invalid, String message)
+            throws DcsOptions.CommandException {
         if (invalid) {
-            throw new StoreOptions.Failure(ExitCodes.BAD_CONFIGURATION, message);
+            throw new DcsOptions.CommandException(ExitCodes.BAD_CONFIGURATION, message);
         }
     }
 
     private void confirmAt(@Nullable String when, List<Member> members)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         if (when == null) {
             confirm("restart", members);
         } else if (pending) {
@@ -188,8 +189,8 @@ public final class RestartCommand extends MembersCommand {
         }
     }
 
-    private void send(Place place, List<Member> members, @Nullable String when)
-            throws StoreOptions.Failure {
+    private void send(ClusterContext place, List<Member> members, @Nullable String when)
+            throws DcsOptions.CommandException {
         Map<String, Object> body = new LinkedHashMap<>();
         if (pending) {
             body.put("restart_pending", true);
@@ -213,17 +214,17 @@ public final class RestartCommand extends MembersCommand {
             if (when != null && force && member.scheduledRestart() != null) {
                 place.api().send(member, "DELETE", "/restart", "");
             }
-            MemberApi.Answer answer = api.send(member, "POST", "/restart", json(body));
+            MemberApi.MemberApiResponse answer = api.send(member, "POST", "/restart", json(body));
             // Asked for by a condition, a restart that is not due is no failure.
-            good &= answer.isGood() || answer.text().contains(NOT_DUE);
-            print(said(member, answer) + "\n");
+            good &= answer.isSuccess() || answer.text().contains(NOT_DUE);
+            print(describe(member, answer) + "\n");
         }
         if (!good) {
-            throw new StoreOptions.Failure(1, "restart has failed on some members");
+            throw new DcsOptions.CommandException(1, "restart has failed on some members");
         }
     }
 
-    private static String said(Member member, MemberApi.Answer answer) {
+    private static String describe(Member member, MemberApi.MemberApiResponse answer) {
         return switch (answer.status()) {
             case 200 ->
                     "Success: restart on member "

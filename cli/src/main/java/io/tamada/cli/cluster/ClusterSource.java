@@ -39,7 +39,7 @@ public final class ClusterSource {
     /// @param member the member's REST address, such as `http://10.0.0.1:8008`; a path is ignored.
     /// @throws IOException if the member does not respond in time with a cluster document. The
     ///     message contains the URL.
-    public ClusterDocument read(URI member) throws IOException {
+    public ReportedCluster read(URI member) throws IOException {
         URI address = member.resolve("/cluster");
         WebResponse response;
         try {
@@ -56,7 +56,7 @@ public final class ClusterSource {
             throw new IOException(address + " answered " + response.status());
         }
         try {
-            return ClusterDocument.parse(response.body());
+            return ReportedCluster.parse(response.body());
         } catch (IllegalArgumentException malformed) {
             throw new IOException(address + ": " + malformed.getMessage(), malformed);
         }

@@ -1,7 +1,7 @@
 package io.tamada.cli.demo;
 
-import io.tamada.cli.cluster.ClusterDocument;
 import io.tamada.cli.cluster.ClusterSource;
+import io.tamada.cli.cluster.ReportedCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -18,7 +18,7 @@ final class ClusterPoll implements AutoCloseable {
 
     private final List<URI> nodes;
     private final ClusterSource source;
-    private final AtomicReference<@Nullable ClusterDocument> last = new AtomicReference<>();
+    private final AtomicReference<@Nullable ReportedCluster> last = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean closed;
 
@@ -41,13 +41,13 @@ final class ClusterPoll implements AutoCloseable {
     }
 
     /// Returns the latest response, or null before the first one and while no node responds.
-    @Nullable ClusterDocument last() {
+    @Nullable ReportedCluster last() {
         return last.get();
     }
 
     private void run() {
         while (!closed) {
-            last.set(ask());
+            last.set(query());
             try {
                 Thread.sleep(PERIOD);
             } catch (InterruptedException _) {
@@ -57,12 +57,12 @@ final class ClusterPoll implements AutoCloseable {
     }
 
     /// Prefers a response that names a leader, because an isolated node may still respond.
-    private @Nullable ClusterDocument ask() {
-        ClusterDocument leaderless = null;
+    private @Nullable ReportedCluster query() {
+        ReportedCluster leaderless = null;
         for (URI node : nodes) {
             try {
-                ClusterDocument answer = source.read(node);
-                if (answer.members().stream().anyMatch(ClusterDocument.Member::leads)) {
+                ReportedCluster answer = source.read(node);
+                if (answer.members().stream().anyMatch(ReportedCluster.ReportedMember::leads)) {
                     return answer;
                 }
                 leaderless = answer;

@@ -1,7 +1,7 @@
 package io.tamada.cli.demo;
 
 import io.tamada.cli.demo.DemoSettings.AgentAccount;
-import io.tamada.cli.demo.DemoSettings.Disk;
+import io.tamada.cli.demo.DemoSettings.DirectoryPolicy;
 import io.tamada.features.pooler.PgBouncerRelease;
 import java.io.Console;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// healthy at the end, and 0 otherwise.
 public final class Demo {
 
-    public static final int MOST_NODES = 7;
+    public static final int MAX_NODES = 7;
 
     /// The system property that the launcher script sets to its own path.
     private static final String LAUNCHER = "tamada.launcher";
@@ -28,7 +28,7 @@ public final class Demo {
     /// @param killEvery null to kill the leader only on a key press.
     /// @param agentCommand the command to run for each agent; null for `tamada agent`.
     /// @param postgresBin null for the newest installed server.
-    public record Options(
+    public record DemoOptions(
             int nodes,
             boolean keep,
             @Nullable Duration runFor,
@@ -39,11 +39,11 @@ public final class Demo {
             boolean pooling) {}
 
     public static boolean hasServer(Path directory) {
-        return Binaries.holdsServer(directory);
+        return DemoBinaries.holdsServer(directory);
     }
 
     /// Runs a cluster on this machine until Ctrl-C is pressed or the requested time has passed.
-    public static int run(Options options) {
+    public static int run(DemoOptions options) {
         boolean seated = isSeated();
         Screen screen = seated ? new Screen.Terminal(System.out) : new Screen.Plain(System.out);
         Keyboard keyboard = seated ? Keyboard.ofTerminal() : Keyboard.none();
@@ -52,7 +52,7 @@ public final class Demo {
             run = DemoRun.prepare(settings(options), screen, keyboard);
         } catch (DemoFailure failure) {
             keyboard.close();
-            screen.say("tamada demo: " + failure.getMessage());
+            screen.print("tamada demo: " + failure.getMessage());
             return DemoRun.BROKEN;
         }
         // On SIGINT, SIGTERM and SIGHUP, the JVM runs its shutdown hooks. This hook waits for the
@@ -64,13 +64,13 @@ public final class Demo {
     /// Changes the number of nodes of a running demo.
     public static int resize(int nodes) {
         try {
-            Path demo = SizeOrder.give(nodes, DemoDirectory.base(System.getenv("TMPDIR")));
+            Path demo = ResizeRequest.give(nodes, DemoDirectory.base(System.getenv("TMPDIR")));
             if (demo == null) {
                 System.err.println("tamada demo: none runs here; start one: tamada demo --nodes 1");
                 return DemoRun.BROKEN;
             }
             System.out.println("The demo in " + demo + " is to have " + nodes + " node(s).");
-            return DemoRun.WHOLE;
+            return DemoRun.HEALTHY;
         } catch (IOException unwritable) {
             System.err.println("tamada demo: " + unwritable);
             return DemoRun.BROKEN;
@@ -84,7 +84,7 @@ public final class Demo {
         return console != null && console.isTerminal() && !"dumb".equals(System.getenv("TERM"));
     }
 
-    private static DemoSettings settings(Options options) throws DemoFailure {
+    private static DemoSettings settings(DemoOptions options) throws DemoFailure {
         try {
             if (options.pooling()) {
                 var _ = PgBouncerRelease.find(null);
@@ -93,16 +93,16 @@ public final class Demo {
             throw new DemoFailure(String.valueOf(missing.getMessage()), missing);
         }
         String other = options.agentCommand();
-        Path programs = options.postgresBin();
+        Path binDirectory = options.postgresBin();
         return new DemoSettings(
                 options.nodes(),
-                options.keep() ? Disk.KEPT : Disk.REMOVED,
+                options.keep() ? DirectoryPolicy.KEPT : DirectoryPolicy.REMOVED,
                 options.runFor(),
                 options.killEvery(),
                 options.reviveAfter(),
                 other == null ? ownAgent() : List.of(other.strip().split("\\s+")),
                 other == null ? AgentAccount.AS_STARTED : AgentAccount.UNPRIVILEGED,
-                programs == null ? Binaries.postgres() : programs,
+                binDirectory == null ? DemoBinaries.postgres() : binDirectory,
                 options.pooling());
     }
 

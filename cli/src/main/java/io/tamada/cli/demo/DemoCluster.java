@@ -22,14 +22,14 @@ final class DemoCluster {
     private static final Duration AGENT_STOP = Duration.ofSeconds(20);
 
     private static final Duration STOP = Duration.ofSeconds(5);
-    private static final Duration RUNTIME_WITHIN = Duration.ofSeconds(2);
+    private static final Duration RUNTIME_TIMEOUT = Duration.ofSeconds(2);
 
     private final DemoSettings settings;
-    private final Account account;
+    private final DemoAccount account;
     private final DemoDirectory directory;
     private final DemoPorts ports;
     private final DemoSecrets secrets;
-    private final Account agentAccount;
+    private final DemoAccount agentAccount;
     private final List<DemoNode> nodes = new ArrayList<>();
 
     /// The nodes that were asked to stop and have not exited yet.
@@ -37,11 +37,12 @@ final class DemoCluster {
 
     private final ProxySettings proxy;
     private final HaproxyRuntime runtime;
-    private ProxySlots slots = ProxySlots.of(List.of(), Demo.MOST_NODES);
-    private @Nullable Child etcd;
-    private @Nullable Child haproxy;
+    private ProxySlots slots = ProxySlots.of(List.of(), Demo.MAX_NODES);
+    private @Nullable DemoProcess etcd;
+    private @Nullable DemoProcess haproxy;
 
-    DemoCluster(DemoSettings settings, Account account, DemoDirectory directory, DemoPorts ports) {
+    DemoCluster(
+            DemoSettings settings, DemoAccount account, DemoDirectory directory, DemoPorts ports) {
         this.settings = settings;
         this.account = account;
         this.directory = directory;
@@ -49,15 +50,15 @@ final class DemoCluster {
         this.secrets = DemoSecrets.random();
         this.agentAccount =
                 switch (settings.agentAccount()) {
-                    case AS_STARTED -> new Account.Own();
+                    case AS_STARTED -> new DemoAccount.Own();
                     case UNPRIVILEGED -> account;
                 };
         Path socket = directory.root().resolve("haproxy.sock");
-        this.runtime = new HaproxyRuntime(socket, RUNTIME_WITHIN);
+        this.runtime = new HaproxyRuntime(socket, RUNTIME_TIMEOUT);
         this.proxy =
                 ProxySettings.defaults()
                         .withListen(
-                                new ProxySettings.Listen(
+                                new ProxySettings.ProxyListen(
                                         "127.0.0.1",
                                         ports.write(),
                                         ports.read(),
@@ -93,13 +94,13 @@ final class DemoCluster {
         try {
             Path data = directory.directory("etcd");
             etcd =
-                    Child.start(
+                    DemoProcess.start(
                             "etcd",
                             account,
                             data,
                             directory.log("etcd"),
                             List.of(
-                                    Binaries.etcd().toString(),
+                                    DemoBinaries.etcd().toString(),
                                     "--name=demo",
                                     "--data-dir=" + data,
                                     "--listen-client-urls=" + client,
@@ -117,12 +118,16 @@ final class DemoCluster {
             slots = slots.with(members());
             Path file = directory.file("haproxy.cfg", HaproxyConfig.render(proxy, slots));
             haproxy =
-                    Child.start(
+                    DemoProcess.start(
                             "haproxy",
                             account,
                             directory.root(),
                             directory.log("haproxy"),
-                            List.of(Binaries.haproxy().toString(), "-db", "-f", file.toString()));
+                            List.of(
+                                    DemoBinaries.haproxy().toString(),
+                                    "-db",
+                                    "-f",
+                                    file.toString()));
         } catch (IOException unwritable) {
             throw unwritable(unwritable);
         }
@@ -150,7 +155,7 @@ final class DemoCluster {
         try {
             directory.file("kill", new KillScript(directory.root()).render());
             for (DemoNode node : nodes) {
-                makeRoom(node);
+                createDirectory(node);
             }
         } catch (IOException unwritable) {
             throw unwritable(unwritable);
@@ -160,7 +165,7 @@ final class DemoCluster {
         }
     }
 
-    private void makeRoom(DemoNode node) throws IOException {
+    private void createDirectory(DemoNode node) throws IOException {
         directory.directory(node.name());
         // An agent that is started as root switches to the owner of this directory.
         directory.directory(node.name() + "/data");
@@ -196,7 +201,7 @@ final class DemoCluster {
         try {
             while (nodes.size() < count) {
                 DemoNode next = node(nodes.size());
-                makeRoom(next);
+                createDirectory(next);
                 next.start();
                 nodes.add(next);
             }
@@ -208,7 +213,7 @@ final class DemoCluster {
     /// Updates HAProxy's servers without a restart, and deletes the files of removed nodes.
     ///
     /// @return the names of the removed nodes that have exited since the last call.
-    List<String> tend() throws DemoFailure {
+    List<String> supervise() throws DemoFailure {
         if (!List.copyOf(slots.taken().values()).equals(members())
                 && runtime.reconcile(slots, members())
                         instanceof Reconciliation.Done(ProxySlots now, _)) {
@@ -283,7 +288,7 @@ final class DemoCluster {
         }
     }
 
-    private static void end(@Nullable Child child) {
+    private static void end(@Nullable DemoProcess child) {
         if (child != null) {
             child.terminate();
             child.endedWithin(STOP);

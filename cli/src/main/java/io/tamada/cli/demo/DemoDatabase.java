@@ -60,7 +60,7 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
     }
 
     /// Compares the writer's ledger with the table on the primary.
-    Ledger.Verdict verify(Ledger ledger) throws SQLException {
+    DemoLedger.LedgerResult verify(DemoLedger ledger) throws SQLException {
         try (Connection connection = asSuperuser(writePort, APPLICATION);
                 PreparedStatement count =
                         connection.prepareStatement(
@@ -93,14 +93,15 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
         }
     }
 
-    private static Ledger.Found find(PreparedStatement count, Ledger.Run run) throws SQLException {
+    private static DemoLedger.StoredRows find(PreparedStatement count, DemoLedger.Run run)
+            throws SQLException {
         count.setLong(1, run.first());
         count.setLong(2, run.last());
         try (ResultSet result = count.executeQuery()) {
             result.next();
             long rows = result.getLong(1);
             long highest = result.getLong(2);
-            return new Ledger.Found(
+            return new DemoLedger.StoredRows(
                     rows, result.wasNull() ? OptionalLong.empty() : OptionalLong.of(highest));
         }
     }

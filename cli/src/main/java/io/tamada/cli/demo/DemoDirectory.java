@@ -18,14 +18,14 @@ final class DemoDirectory {
     private static final String PLAIN = "/[A-Za-z0-9/._-]{1,40}";
 
     private final Path root;
-    private final Account account;
+    private final DemoAccount account;
 
-    private DemoDirectory(Path root, Account account) {
+    private DemoDirectory(Path root, DemoAccount account) {
         this.root = root;
         this.account = account;
     }
 
-    static DemoDirectory create(Account account, @Nullable String tmpdir) throws DemoFailure {
+    static DemoDirectory create(DemoAccount account, @Nullable String tmpdir) throws DemoFailure {
         Path base = base(tmpdir);
         try {
             Path root = Files.createTempDirectory(base, "tamada-demo-");

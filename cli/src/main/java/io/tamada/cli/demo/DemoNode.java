@@ -1,6 +1,6 @@
 package io.tamada.cli.demo;
 
-import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ReportedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,18 +23,18 @@ final class DemoNode {
     private final int restPort;
     private final Path root;
     private final Path log;
-    private final Account account;
+    private final DemoAccount account;
     private final List<String> command;
-    private @Nullable Child agent;
-    private long awaySinceNanos;
-    private boolean away;
+    private @Nullable DemoProcess agent;
+    private long downSinceNanos;
+    private boolean down;
 
     DemoNode(
             String name,
             int postgresPort,
             int restPort,
             DemoDirectory directory,
-            Account account,
+            DemoAccount account,
             List<String> agentCommand) {
         this.name = name;
         this.postgresPort = postgresPort;
@@ -63,8 +63,8 @@ final class DemoNode {
     }
 
     void start() throws DemoFailure {
-        agent = Child.start(name, account, root.resolve(name), log, command);
-        away = false;
+        agent = DemoProcess.start(name, account, root.resolve(name), log, command);
+        down = false;
     }
 
     /// Returns whether the agent has exited since the last check, and if so marks the node as down.
@@ -73,8 +73,8 @@ final class DemoNode {
     /// its own, the demo fails.
     ///
     /// @throws DemoFailure if the agent exited with an error.
-    boolean wentAway() throws DemoFailure {
-        if (away || agent == null || agent.isRunning()) {
+    boolean markDown() throws DemoFailure {
+        if (down || agent == null || agent.isRunning()) {
             return false;
         }
         int code = agent.exitCode();
@@ -85,12 +85,12 @@ final class DemoNode {
         return true;
     }
 
-    boolean isAway() {
-        return away;
+    boolean isDown() {
+        return down;
     }
 
-    boolean isAwayFor(Duration time) {
-        return away && System.nanoTime() - awaySinceNanos >= time.toNanos();
+    boolean isDownFor(Duration time) {
+        return down && System.nanoTime() - downSinceNanos >= time.toNanos();
     }
 
     /// Kills the agent and all processes of its PostgreSQL immediately.
@@ -132,36 +132,37 @@ final class DemoNode {
         return agent == null || !agent.isRunning();
     }
 
-    void awaitEnd(Duration patience) {
+    void awaitEnd(Duration timeout) {
         if (agent != null) {
-            agent.endedWithin(patience);
+            agent.endedWithin(timeout);
         }
     }
 
-    MembersTable.Row row(@Nullable ClusterDocument cluster, Duration reviveAfter) {
-        ClusterDocument.Member seen = null;
+    MembersTable.MemberLine row(@Nullable ReportedCluster cluster, Duration reviveAfter) {
+        ReportedCluster.ReportedMember seen = null;
         if (cluster != null) {
-            for (ClusterDocument.Member member : cluster.members()) {
+            for (ReportedCluster.ReportedMember member : cluster.members()) {
                 if (member.name().equals(name)) {
                     seen = member;
                 }
             }
         }
-        return new MembersTable.Row(name, postgresPort, restPort, seen, absence(reviveAfter));
+        return new MembersTable.MemberLine(
+                name, postgresPort, restPort, seen, absence(reviveAfter));
     }
 
     private @Nullable String absence(Duration reviveAfter) {
-        if (!away) {
+        if (!down) {
             return null;
         }
-        long left = reviveAfter.toNanos() - (System.nanoTime() - awaySinceNanos);
+        long left = reviveAfter.toNanos() - (System.nanoTime() - downSinceNanos);
         return "killed, back in " + Math.max(0, Math.ceilDiv(left, 1_000_000_000L)) + " s";
     }
 
     private void leave() {
-        if (!away) {
-            away = true;
-            awaySinceNanos = System.nanoTime();
+        if (!down) {
+            down = true;
+            downSinceNanos = System.nanoTime();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.cli.demo;
 
-import io.tamada.config.PoolerSettings;
+import io.tamada.config.NodePoolerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +47,7 @@ record DemoPorts(
     }
 
     static DemoPorts choose(int nodes, IntPredicate free) throws DemoFailure {
-        var choice = new Choice(free);
+        var choice = new PortChooser(free);
         int write = choice.of("read-write", 5432);
         int read = choice.of("read-only", 5433);
         int statistics = choice.of("statistics", 8404);
@@ -56,7 +56,7 @@ record DemoPorts(
         var rest = new ArrayList<Integer>();
         var postgres = new ArrayList<Integer>();
         var notices = new ArrayList<String>(choice.notices);
-        for (int node = 0; node < Demo.MOST_NODES; node++) {
+        for (int node = 0; node < Demo.MAX_NODES; node++) {
             choice.notices.clear();
             rest.add(choice.of("REST of node" + (node + 1), FIRST_REST + node));
             postgres.add(choice.of("PostgreSQL of node" + (node + 1), FIRST_POSTGRES + node));
@@ -64,9 +64,9 @@ record DemoPorts(
                 notices.addAll(choice.notices);
             }
         }
-        int pooled = choice.pair(PoolerSettings.USUAL_PORT);
+        int pooled = choice.pair(NodePoolerSettings.DEFAULT_PORT);
         var poolers = new ArrayList<Integer>();
-        while (poolers.size() < Demo.MOST_NODES) {
+        while (poolers.size() < Demo.MAX_NODES) {
             poolers.add(choice.pair(FIRST_POOLER));
         }
         return new DemoPorts(
@@ -82,15 +82,15 @@ record DemoPorts(
                 notices);
     }
 
-    private static final class Choice {
+    private static final class PortChooser {
         private final IntPredicate free;
         private final Set<Integer> wanted = new HashSet<>(Set.of(5432, 5433, 8404, 2379, 2380));
         private final Set<Integer> taken = new HashSet<>();
         private final List<String> notices = new ArrayList<>();
 
-        Choice(IntPredicate free) {
+        PortChooser(IntPredicate free) {
             this.free = free;
-            for (int node = 0; node < Demo.MOST_NODES; node++) {
+            for (int node = 0; node < Demo.MAX_NODES; node++) {
                 wanted.add(FIRST_REST + node);
                 wanted.add(FIRST_POSTGRES + node);
             }

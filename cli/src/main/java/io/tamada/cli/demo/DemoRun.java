@@ -1,7 +1,7 @@
 package io.tamada.cli.demo;
 
-import io.tamada.cli.cluster.ClusterDocument;
-import io.tamada.cli.cluster.ClusterDocument.Member;
+import io.tamada.cli.cluster.ReportedCluster;
+import io.tamada.cli.cluster.ReportedCluster.ReportedMember;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// verifies the writes and cleans up.
 final class DemoRun {
 
-    static final int WHOLE = 0;
+    static final int HEALTHY = 0;
     static final int BROKEN = 1;
 
     private static final Duration START = Duration.ofMinutes(2);
@@ -39,7 +39,7 @@ final class DemoRun {
     private final DemoDirectory directory;
     private final DemoCluster cluster;
     private final DemoDatabase database;
-    private final Writer writer;
+    private final DemoWriter writer;
     private final CountDownLatch done = new CountDownLatch(1);
     private volatile boolean stopping;
 
@@ -50,7 +50,7 @@ final class DemoRun {
     private long interruptionSeenMillis = -1;
     private long remarkedNanos;
     private int wanted;
-    private final SizeOrder order;
+    private final ResizeRequest resizeRequest;
 
     private DemoRun(
             DemoSettings settings,
@@ -66,18 +66,19 @@ final class DemoRun {
         this.directory = directory;
         this.cluster = cluster;
         this.wanted = settings.nodes();
-        this.order = new SizeOrder(directory);
+        this.resizeRequest = new ResizeRequest(directory);
         this.database = new DemoDatabase(ports.write(), cluster.secrets());
         this.writer =
-                new Writer(settings.pooling() ? ports.pooled() : ports.write(), cluster.secrets());
+                new DemoWriter(
+                        settings.pooling() ? ports.pooled() : ports.write(), cluster.secrets());
     }
 
     static DemoRun prepare(DemoSettings settings, Screen screen, Keyboard keyboard)
             throws DemoFailure {
-        Account account = Account.current();
+        DemoAccount account = DemoAccount.current();
         // Check for the binaries before creating anything that would have to be removed again.
-        Binaries.etcd();
-        Binaries.haproxy();
+        DemoBinaries.etcd();
+        DemoBinaries.haproxy();
         DemoPorts ports = DemoPorts.choose(settings.nodes());
         DemoDirectory directory = DemoDirectory.create(account, System.getenv("TMPDIR"));
         var cluster = new DemoCluster(settings, account, directory, ports);
@@ -100,10 +101,10 @@ final class DemoRun {
     int run() {
         int exitCode = BROKEN;
         try {
-            exitCode = tell();
+            exitCode = narrate();
         } catch (DemoFailure failure) {
             screen.end();
-            screen.say("tamada demo: " + failure.getMessage());
+            screen.print("tamada demo: " + failure.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
@@ -116,21 +117,21 @@ final class DemoRun {
         return exitCode;
     }
 
-    private int tell() throws DemoFailure, InterruptedException {
+    private int narrate() throws DemoFailure, InterruptedException {
         long started = System.nanoTime();
-        screen.say("Dashboard: " + dashboard());
-        ports.notices().forEach(screen::say);
-        screen.say(
+        screen.print("Dashboard: " + dashboard());
+        ports.notices().forEach(screen::print);
+        screen.print(
                 "Starting etcd, HAProxy and %d node(s) in %s"
                         .formatted(settings.nodes(), directory.root()));
-        order.open();
+        resizeRequest.open();
         cluster.startEtcd();
         cluster.startHaproxy();
         cluster.startNodes();
         poll = ClusterPoll.start(ports.rest());
-        if (!awaitWhole(START)) {
+        if (!awaitHealthy(START)) {
             if (stopping) {
-                return WHOLE;
+                return HEALTHY;
             }
             throw new DemoFailure(
                     "the cluster is not complete after %d s; the nodes' logs are in %s"
@@ -153,16 +154,16 @@ final class DemoRun {
             if (runFor != null && now - start >= runFor.toNanos()) {
                 return finish();
             }
-            Keyboard.Key key = keyboard.next(REDRAW);
-            if (key == Keyboard.Key.QUIT) {
+            Keyboard.DemoKey key = keyboard.next(REDRAW);
+            if (key == Keyboard.DemoKey.QUIT) {
                 break;
             }
-            if (key == Keyboard.Key.KILL) {
+            if (key == Keyboard.DemoKey.KILL) {
                 killLeader();
             }
             boolean early = runFor == null || now - start < runFor.minus(LAST_KILL).toNanos();
             if (killEvery != null && early && now - lastKill >= killEvery.toNanos()) {
-                if (looksWhole()) {
+                if (appearsHealthy()) {
                     killLeader();
                     lastKill = now;
                 }
@@ -171,57 +172,57 @@ final class DemoRun {
                     switch (key) {
                         case MORE -> wanted + 1;
                         case FEWER -> wanted - 1;
-                        case null, default -> order.given(wanted);
+                        case null, default -> resizeRequest.given(wanted);
                     });
-            revive(key == Keyboard.Key.REVIVE ? Duration.ZERO : settings.reviveAfter());
+            revive(key == Keyboard.DemoKey.REVIVE ? Duration.ZERO : settings.reviveAfter());
             observe();
         }
         screen.end();
         writer.close();
-        return report() ? WHOLE : BROKEN;
+        return report() ? HEALTHY : BROKEN;
     }
 
     /// Ends a run with `--for`. The exit code reports a failure unless all nodes have rejoined and
     /// the writes are verified.
     private int finish() throws DemoFailure, InterruptedException {
         revive(Duration.ZERO);
-        boolean whole = awaitWhole(SETTLE);
+        boolean whole = awaitHealthy(SETTLE);
         writer.close();
         boolean sound = report();
-        boolean streaming = whole && isWhole();
-        screen.say(
+        boolean streaming = whole && isHealthy();
+        screen.print(
                 streaming
                         ? "The cluster is whole: one primary, %d streaming standby(s)."
                                 .formatted(cluster.nodes().size() - 1)
                         : "The cluster is NOT whole: expected one primary and %d streaming standby(s)."
                                 .formatted(cluster.nodes().size() - 1));
-        return streaming && sound ? WHOLE : BROKEN;
+        return streaming && sound ? HEALTHY : BROKEN;
     }
 
     private void resize(int count) throws DemoFailure {
-        int next = Math.clamp(count, 1, Demo.MOST_NODES);
+        int next = Math.clamp(count, 1, Demo.MAX_NODES);
         if (next != wanted) {
-            screen.say(
+            screen.print(
                     "%s  from %d node(s) to %d"
-                            .formatted(Clock.now(), cluster.nodes().size(), next));
+                            .formatted(DemoClock.now(), cluster.nodes().size(), next));
             wanted = next;
         }
         if (cluster.nodes().size() != wanted) {
             cluster.resize(wanted);
         }
-        for (String name : cluster.tend()) {
-            screen.say(Clock.now() + "  " + name + " has left");
+        for (String name : cluster.supervise()) {
+            screen.print(DemoClock.now() + "  " + name + " has left");
         }
     }
 
-    private boolean awaitWhole(Duration patience) throws DemoFailure, InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    private boolean awaitHealthy(Duration timeout) throws DemoFailure, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!stopping && System.nanoTime() < deadline) {
             observe();
-            if (looksWhole() && isWhole()) {
+            if (appearsHealthy() && isHealthy()) {
                 return true;
             }
-            if (keyboard.next(REDRAW) == Keyboard.Key.QUIT) {
+            if (keyboard.next(REDRAW) == Keyboard.DemoKey.QUIT) {
                 stopping = true;
             }
         }
@@ -229,19 +230,19 @@ final class DemoRun {
     }
 
     /// Whether the cluster is healthy according to the last poll. This check needs no I/O.
-    private boolean looksWhole() {
-        ClusterDocument seen = lastSeen();
-        if (seen == null || cluster.nodes().stream().anyMatch(DemoNode::isAway)) {
+    private boolean appearsHealthy() {
+        ReportedCluster seen = lastSeen();
+        if (seen == null || cluster.nodes().stream().anyMatch(DemoNode::isDown)) {
             return false;
         }
-        long leaders = seen.members().stream().filter(Member::leads).count();
-        long followers = seen.members().stream().filter(Member::follows).count();
+        long leaders = seen.members().stream().filter(ReportedMember::leads).count();
+        long followers = seen.members().stream().filter(ReportedMember::follows).count();
         return leaders == 1 && followers == cluster.nodes().size() - 1;
     }
 
     /// Whether PostgreSQL confirms that exactly one server accepts writes and streams to all
     /// others.
-    private boolean isWhole() {
+    private boolean isHealthy() {
         try {
             int primaries = 0;
             for (DemoNode node : cluster.nodes()) {
@@ -277,30 +278,31 @@ final class DemoRun {
 
     private void killLeader() throws DemoFailure {
         for (DemoNode node : cluster.nodes()) {
-            if (node.name().equals(leader) && !node.isAway()) {
+            if (node.name().equals(leader) && !node.isDown()) {
                 node.kill();
-                wentAway(node);
+                nodeDown(node);
                 return;
             }
         }
-        screen.say(Clock.now() + "  nobody leads just now, so there is no leader to kill");
+        screen.print(DemoClock.now() + "  nobody leads just now, so there is no leader to kill");
     }
 
-    private void wentAway(DemoNode node) {
+    private void nodeDown(DemoNode node) {
         boolean led = node.name().equals(leader);
         if (led) {
             leaderLostNanos = System.nanoTime();
         }
-        screen.say("%s  %s is gone%s".formatted(Clock.now(), node.name(), led ? ", it led" : ""));
+        screen.print(
+                "%s  %s is gone%s".formatted(DemoClock.now(), node.name(), led ? ", it led" : ""));
     }
 
     private void revive(Duration after) throws DemoFailure {
         for (DemoNode node : cluster.nodes()) {
-            if (node.isAwayFor(after)) {
+            if (node.isDownFor(after)) {
                 // If only the agent was killed, its remaining processes would obstruct the restart.
                 node.kill();
                 node.start();
-                screen.say(Clock.now() + "  " + node.name() + " is started again");
+                screen.print(DemoClock.now() + "  " + node.name() + " is started again");
             }
         }
     }
@@ -308,13 +310,13 @@ final class DemoRun {
     private void observe() throws DemoFailure {
         cluster.requireServices();
         for (DemoNode node : cluster.nodes()) {
-            if (node.wentAway()) {
-                wentAway(node);
+            if (node.markDown()) {
+                nodeDown(node);
             }
         }
         noteLeader();
         noteInterruption();
-        var rows = new ArrayList<MembersTable.Row>();
+        var rows = new ArrayList<MembersTable.MemberLine>();
         for (DemoNode node : cluster.nodes()) {
             rows.add(node.row(lastSeen(), settings.reviveAfter()));
         }
@@ -330,18 +332,18 @@ final class DemoRun {
             }
             if (System.nanoTime() - remarkedNanos >= REMARK.toNanos()) {
                 remarkedNanos = System.nanoTime();
-                screen.remark(Clock.now() + status);
+                screen.remark(DemoClock.now() + status);
             }
         }
-        screen.show(block, MembersTable.story(rows));
+        screen.show(block, MembersTable.summary(rows));
     }
 
     private void noteLeader() throws DemoFailure {
-        ClusterDocument seen = lastSeen();
+        ReportedCluster seen = lastSeen();
         if (seen == null) {
             return;
         }
-        for (Member member : seen.members()) {
+        for (ReportedMember member : seen.members()) {
             if (member.leads() && !member.name().equals(leader)) {
                 leader = member.name();
                 cluster.noteLeader(leader);
@@ -352,7 +354,7 @@ final class DemoRun {
                                         .formatted(
                                                 (System.nanoTime() - leaderLostNanos) / 1_000_000);
                 leaderLostNanos = 0;
-                screen.say("%s  %s leads%s".formatted(Clock.now(), leader, after));
+                screen.print("%s  %s leads%s".formatted(DemoClock.now(), leader, after));
             }
         }
     }
@@ -361,11 +363,11 @@ final class DemoRun {
         long millis = writer.status().lastInterruptionMillis();
         if (millis != interruptionSeenMillis) {
             interruptionSeenMillis = millis;
-            screen.say(Clock.now() + "  writing again after " + millis + " ms");
+            screen.print(DemoClock.now() + "  writing again after " + millis + " ms");
         }
     }
 
-    private @Nullable ClusterDocument lastSeen() {
+    private @Nullable ReportedCluster lastSeen() {
         return poll == null ? null : poll.last();
     }
 
@@ -395,17 +397,17 @@ final class DemoRun {
                         "  " + cluster.killUsage(),
                         "Make it larger or smaller: tamada demo --resize 5",
                         "Ctrl-C ends everything"
-                                + (settings.disk() == DemoSettings.Disk.KEPT
+                                + (settings.disk() == DemoSettings.DirectoryPolicy.KEPT
                                         ? "; the files stay."
                                         : " and removes every file."),
                         "")) {
-            screen.say(line);
+            screen.print(line);
         }
         if (settings.pooling()) {
-            screen.say(
+            screen.print(
                     "The writer goes through PgBouncer: psql %s%d/demo; read-only on %d"
                             .formatted(user, ports.pooled(), ports.pooled() + 1));
-            screen.say(
+            screen.print(
                     "A switchover does not interrupt it: tamada -c %s drill switchover"
                             .formatted(directory.root().resolve("node1.yml")));
         }
@@ -420,12 +422,12 @@ final class DemoRun {
         long deadline = System.nanoTime() + VERIFY.toNanos();
         while (true) {
             try {
-                Ledger.Verdict verdict = database.verify(writer.ledger());
-                screen.say("At the end: " + verdict.describe() + ".");
+                DemoLedger.LedgerResult verdict = database.verify(writer.ledger());
+                screen.print("At the end: " + verdict.describe() + ".");
                 return verdict.isSound();
             } catch (SQLException notNow) {
                 if (System.nanoTime() > deadline) {
-                    screen.say("The writes could not be counted: " + notNow.getMessage());
+                    screen.print("The writes could not be counted: " + notNow.getMessage());
                     return false;
                 }
                 Thread.sleep(REDRAW);
@@ -437,7 +439,7 @@ final class DemoRun {
     private int cleanUp(int exitCode) {
         boolean stopped = false;
         screen.end();
-        screen.say("Stopping everything.");
+        screen.print("Stopping everything.");
         try {
             writer.close();
             if (poll != null) {
@@ -448,7 +450,7 @@ final class DemoRun {
             keyboard.close();
         }
         if (!stopped) {
-            screen.say(
+            screen.print(
                     "Not everything could be stopped. What runs on works in "
                             + directory.root()
                             + ", whose files stay.");
@@ -462,27 +464,27 @@ final class DemoRun {
             cluster.stop();
             return true;
         } catch (DemoFailure remaining) {
-            screen.say("tamada demo: " + remaining.getMessage());
+            screen.print("tamada demo: " + remaining.getMessage());
             return false;
         }
     }
 
     private int removeFiles(int result) {
         try {
-            if (settings.disk() == DemoSettings.Disk.KEPT) {
-                screen.say("Everything is stopped; the files are in " + directory.root());
-            } else if (result == WHOLE) {
+            if (settings.disk() == DemoSettings.DirectoryPolicy.KEPT) {
+                screen.print("Everything is stopped; the files are in " + directory.root());
+            } else if (result == HEALTHY) {
                 directory.delete();
-                screen.say("Everything is stopped and removed.");
+                screen.print("Everything is stopped and removed.");
             } else {
                 directory.deleteAllButLogs();
-                screen.say(
+                screen.print(
                         "Everything is stopped; the logs are in "
                                 + directory.root().resolve("log"));
             }
-            return WHOLE;
+            return HEALTHY;
         } catch (IOException undeletable) {
-            screen.say("tamada demo: cannot remove " + directory.root() + ": " + undeletable);
+            screen.print("tamada demo: cannot remove " + directory.root() + ": " + undeletable);
             return BROKEN;
         }
     }

@@ -11,7 +11,7 @@ record DemoSecrets(String superuser, String replication, String rewind, String a
 
     static DemoSecrets random() {
         var random = new SecureRandom();
-        return new DemoSecrets(word(random), word(random), word(random), word(random));
+        return new DemoSecrets(label(random), label(random), label(random), label(random));
     }
 
     @Override
@@ -19,7 +19,7 @@ record DemoSecrets(String superuser, String replication, String rewind, String a
         return "DemoSecrets[]";
     }
 
-    private static String word(SecureRandom random) {
+    private static String label(SecureRandom random) {
         var word = new StringBuilder(LENGTH);
         for (int i = 0; i < LENGTH; i++) {
             word.append(ALPHABET.charAt(random.nextInt(ALPHABET.length())));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param postgresBin the directory that contains `initdb` and `postgres`.
 record DemoSettings(
         int nodes,
-        Disk disk,
+        DirectoryPolicy disk,
         @Nullable Duration runFor,
         @Nullable Duration killEvery,
         Duration reviveAfter,
@@ -29,7 +29,7 @@ record DemoSettings(
         agentCommand = List.copyOf(agentCommand);
     }
 
-    enum Disk {
+    enum DirectoryPolicy {
         REMOVED,
         KEPT
     }

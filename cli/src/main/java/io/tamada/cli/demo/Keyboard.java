@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads single key presses from a terminal without waiting for Return. Ctrl-C still sends SIGINT.
 final class Keyboard implements AutoCloseable {
 
-    enum Key {
+    enum DemoKey {
         KILL,
         REVIVE,
         MORE,
@@ -23,7 +23,7 @@ final class Keyboard implements AutoCloseable {
     private static final int STTY_SECONDS = 5;
     private static final int UNREAD_KEYS = 16;
 
-    private final BlockingQueue<Key> keys = new ArrayBlockingQueue<>(UNREAD_KEYS);
+    private final BlockingQueue<DemoKey> keys = new ArrayBlockingQueue<>(UNREAD_KEYS);
     private final @Nullable String savedSettings;
 
     private Keyboard(@Nullable String savedSettings) {
@@ -50,20 +50,20 @@ final class Keyboard implements AutoCloseable {
     }
 
     /// Returns the next key, or null if none is pressed within the timeout.
-    @Nullable Key next(Duration patience) throws InterruptedException {
-        return keys.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+    @Nullable DemoKey next(Duration timeout) throws InterruptedException {
+        return keys.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void read() {
         try {
             for (int letter = System.in.read(); letter >= 0; letter = System.in.read()) {
-                Key key =
+                DemoKey key =
                         switch (Character.toLowerCase(letter)) {
-                            case 'k' -> Key.KILL;
-                            case 'r' -> Key.REVIVE;
-                            case '+' -> Key.MORE;
-                            case '-' -> Key.FEWER;
-                            case 'q' -> Key.QUIT;
+                            case 'k' -> DemoKey.KILL;
+                            case 'r' -> DemoKey.REVIVE;
+                            case '+' -> DemoKey.MORE;
+                            case '-' -> DemoKey.FEWER;
+                            case 'q' -> DemoKey.QUIT;
                             default -> null;
                         };
                 // A key is dropped if the queue is full, as happens when it is held down.

@@ -1,6 +1,6 @@
 package io.tamada.cli.demo;
 
-import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ReportedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,16 +21,16 @@ final class MembersTable {
     ///
     /// @param member the member as the cluster reports it, or null if the cluster does not list it.
     /// @param absence why the node is down (`killed, back in 7 s`), or null.
-    record Row(
+    record MemberLine(
             String name,
             int postgresPort,
             int restPort,
-            ClusterDocument.@Nullable Member member,
+            ReportedCluster.@Nullable ReportedMember member,
             @Nullable String absence) {
 
         /// The cluster lists a killed node until its lease expires, so that entry is ignored.
         private List<String> cells() {
-            ClusterDocument.Member seen = absence == null ? member : null;
+            ReportedCluster.ReportedMember seen = absence == null ? member : null;
             return List.of(
                     name,
                     seen == null ? UNKNOWN : seen.role(),
@@ -43,16 +43,16 @@ final class MembersTable {
 
         /// Returns the values whose change justifies printing the row again when the output cannot
         /// be redrawn. The lag and the countdown are omitted because they change constantly.
-        private String story() {
+        private String summary() {
             List<String> cells = cells();
             return name + cells.get(1) + (absence == null ? cells.get(2) : "absent") + cells.get(3);
         }
     }
 
-    static List<String> render(List<Row> rows) {
+    static List<String> render(List<MemberLine> rows) {
         var table = new ArrayList<List<String>>();
         table.add(HEAD);
-        for (Row row : rows) {
+        for (MemberLine row : rows) {
             table.add(row.cells());
         }
         int[] widths = new int[HEAD.size()];
@@ -74,12 +74,12 @@ final class MembersTable {
     }
 
     /// Returns a summary that is equal for two tables that differ only in lag and countdowns.
-    static String story(List<Row> rows) {
-        var story = new StringBuilder();
-        for (Row row : rows) {
-            story.append(row.story()).append(';');
+    static String summary(List<MemberLine> rows) {
+        var summary = new StringBuilder();
+        for (MemberLine row : rows) {
+            summary.append(row.summary()).append(';');
         }
-        return story.toString();
+        return summary.toString();
     }
 
     private static String text(OptionalLong value) {

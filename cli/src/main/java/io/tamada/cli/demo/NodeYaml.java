@@ -18,7 +18,7 @@ record NodeYaml(
 
     String render() {
         NewCluster times =
-                new NewCluster(NewCluster.USUAL_TTL, NewCluster.Synchronous.OFF, pooling);
+                new NewCluster(NewCluster.DEFAULT_TTL, NewCluster.SyncPreset.OFF, pooling);
         return """
         # One node of the demo. Patroni's own format: see its documentation for every key.
 

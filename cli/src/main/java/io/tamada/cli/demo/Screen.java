@@ -7,12 +7,13 @@ import java.util.List;
 interface Screen {
 
     /// Prints a permanent line.
-    void say(String line);
+    void print(String line);
 
     /// Shows the current status block.
     ///
-    /// @param story a summary of the block; a block with an unchanged summary need not be printed.
-    void show(List<String> block, String story);
+    /// @param summary a summary of the block; a block with an unchanged summary need not be
+    ///     printed.
+    void show(List<String> block, String summary);
 
     /// Prints a periodic line that repeats part of the block, if the output cannot redraw blocks.
     void remark(String line);
@@ -41,13 +42,13 @@ interface Screen {
         }
 
         @Override
-        public synchronized void say(String line) {
+        public synchronized void print(String line) {
             out.print(erase() + line + "\n" + draw());
             out.flush();
         }
 
         @Override
-        public synchronized void show(List<String> next, String story) {
+        public synchronized void show(List<String> next, String summary) {
             String erase = erase();
             block = List.copyOf(next);
             out.print(erase + draw());
@@ -85,22 +86,22 @@ interface Screen {
     final class Plain implements Screen {
 
         private final PrintStream out;
-        private String lastStory = "";
+        private String lastSummary = "";
 
         Plain(PrintStream out) {
             this.out = out;
         }
 
         @Override
-        public synchronized void say(String line) {
+        public synchronized void print(String line) {
             out.println(line);
             out.flush();
         }
 
         @Override
-        public synchronized void show(List<String> block, String story) {
-            if (!story.equals(lastStory)) {
-                lastStory = story;
+        public synchronized void show(List<String> block, String summary) {
+            if (!summary.equals(lastSummary)) {
+                lastSummary = summary;
                 block.forEach(out::println);
                 out.flush();
             }
@@ -108,7 +109,7 @@ interface Screen {
 
         @Override
         public void remark(String line) {
-            say(line);
+            print(line);
         }
 
         @Override

@@ -2,18 +2,18 @@ package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.view.EtcdVotes;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MemberRows;
-import io.tamada.command.MembersAlone;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.MembersWithoutDcs;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsResult;
-import io.tamada.config.StoreSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
@@ -22,7 +22,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.InstalledFeatures;
 import io.tamada.haproxy.HaproxyRuntime;
-import io.tamada.haproxy.RuntimeAnswer;
+import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.node.NodeVolume;
 import io.tamada.rest.status.FeatureReport;
 import java.io.IOException;
@@ -46,9 +46,9 @@ import picocli.CommandLine.Option;
                 "Look for what is wrong or may go wrong: etcd, members, clocks, disks, slots, roles,"
                         + " certificates, configuration. Each line says what to do.",
         footer = {"", "Example: tamada -c /etc/patroni/config.yml doctor"})
-public final class DoctorCommand extends StoreCommand {
+public final class DoctorCommand extends DcsCommand {
 
-    private static final Duration PROXY_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(5);
 
     @Option(
             names = {"--haproxy-socket"},
@@ -57,10 +57,10 @@ public final class DoctorCommand extends StoreCommand {
     private @Nullable Path proxy;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         Diagnosis diagnosis = new Diagnosis();
-        StoreSettings settings = store.settings();
-        String scope = StoreOptions.scope(null, settings);
+        DcsSettings settings = store.settings();
+        String scope = DcsOptions.scope(null, settings);
         NodeChecks node = new NodeChecks(diagnosis);
         AgentSettings agent = null;
         SettingsResult read = store.agentFile();
@@ -99,7 +99,8 @@ public final class DoctorCommand extends StoreCommand {
                             : HostPort.ofUrl(leader.connUrl(), MemberRows.POSTGRES_PORT);
             if (agent != null
                     && server != null
-                    && (change == null || change.phase() == LeaderChange.Phase.RECONNECTION)) {
+                    && (change == null
+                            || change.phase() == LeaderChange.LeaderChangePhase.RECONNECTION)) {
                 node.privileges(agent, server);
             }
             ProxyChecks.coverage(diagnosis, settings, view);
@@ -110,7 +111,7 @@ public final class DoctorCommand extends StoreCommand {
         int failed = diagnosis.count(Diagnosis.Grade.FAIL);
         print(diagnosis.text());
         if (failed > 0) {
-            throw StoreOptions.Failure.bare(
+            throw DcsOptions.CommandException.bare(
                     1, "%d of %d lines say FAIL".formatted(failed, diagnosis.findings().size()));
         }
     }
@@ -144,10 +145,10 @@ public final class DoctorCommand extends StoreCommand {
     }
 
     private static @Nullable ClusterView view(
-            StoreSettings settings, String scope, Diagnosis diagnosis, boolean managedEtcd) {
+            DcsSettings settings, String scope, Diagnosis diagnosis, boolean managedEtcd) {
         try {
-            return StoreOptions.read(settings, scope).view();
-        } catch (StoreOptions.Failure failure) {
+            return DcsOptions.read(settings, scope).view();
+        } catch (DcsOptions.CommandException failure) {
             diagnosis.fail(
                     "etcd",
                     String.valueOf(failure.getMessage()),
@@ -159,34 +160,34 @@ public final class DoctorCommand extends StoreCommand {
     }
 
     private static void cluster(
-            StoreSettings settings,
+            DcsSettings settings,
             String scope,
             ClusterView view,
             @Nullable LeaderChange change,
             Diagnosis diagnosis)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         MemberApi api = new MemberApi(settings);
-        Map<String, MemberChecks.Said> said = new TreeMap<>();
+        Map<String, MemberChecks.MemberReport> reported = new TreeMap<>();
         for (Member member : view.members()) {
-            said.put(member.name().value(), ask(api, member));
+            reported.put(member.name().value(), query(api, member));
         }
         MemberChecks checks = new MemberChecks(scope, diagnosis, change);
         checks.times(view);
-        checks.leader(view, said);
+        checks.leader(view, reported);
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
-        said.forEach((name, answer) -> checks.member(view, name, answer));
-        new StartChecks(diagnosis).run(api, view.members(), said);
-        features(api, view.members(), said, diagnosis);
+        reported.forEach((name, answer) -> checks.member(view, name, answer));
+        new StartChecks(diagnosis).run(api, view.members(), reported);
+        features(api, view.members(), reported, diagnosis);
     }
 
     /// A member that has not answered before is not asked again.
     private static void features(
             MemberApi api,
             List<Member> members,
-            Map<String, MemberChecks.Said> said,
+            Map<String, MemberChecks.MemberReport> reported,
             Diagnosis diagnosis) {
         for (Member member : members) {
-            MemberChecks.Said answer = said.get(member.name().value());
+            MemberChecks.MemberReport answer = reported.get(member.name().value());
             if (answer != null && answer.why() != null) {
                 FeatureChecks.member(
                         member.name().value(), api.get(member, FeatureReport.PATH), diagnosis);
@@ -195,41 +196,41 @@ public final class DoctorCommand extends StoreCommand {
     }
 
     /// Without etcd the members that this node knows can be asked all the same.
-    private static void alone(StoreOptions store, String scope, Diagnosis diagnosis)
-            throws StoreOptions.Failure {
-        List<Member> members = MembersAlone.of(store);
+    private static void alone(DcsOptions store, String scope, Diagnosis diagnosis)
+            throws DcsOptions.CommandException {
+        List<Member> members = MembersWithoutDcs.of(store);
         if (members == null) {
             return;
         }
         MemberApi api = new MemberApi(store.settings());
-        Map<String, MemberChecks.Said> said = new TreeMap<>();
+        Map<String, MemberChecks.MemberReport> reported = new TreeMap<>();
         Map<String, JsonNode> whys = new TreeMap<>();
         for (Member member : members) {
-            MemberChecks.Said answer = ask(api, member);
-            said.put(member.name().value(), answer);
+            MemberChecks.MemberReport answer = query(api, member);
+            reported.put(member.name().value(), answer);
             if (answer.why() != null) {
                 whys.put(member.name().value(), answer.why());
             }
         }
-        ClusterView view = MembersAlone.view(members, whys);
+        ClusterView view = MembersWithoutDcs.view(members, whys);
         MemberChecks checks = new MemberChecks(scope, diagnosis);
-        said.forEach((name, answer) -> checks.member(view, name, answer));
-        new StartChecks(diagnosis).run(api, view.members(), said);
-        features(api, members, said, diagnosis);
+        reported.forEach((name, answer) -> checks.member(view, name, answer));
+        new StartChecks(diagnosis).run(api, view.members(), reported);
+        features(api, members, reported, diagnosis);
     }
 
-    private static MemberChecks.Said ask(MemberApi api, Member member) {
-        MemberApi.Answer status = api.get(member, "/patroni");
+    private static MemberChecks.MemberReport query(MemberApi api, Member member) {
+        MemberApi.MemberApiResponse status = api.get(member, "/patroni");
         if (status.status() == 0) {
-            return new MemberChecks.Said(null, null, status.text(), Instant.EPOCH);
+            return new MemberChecks.MemberReport(null, null, status.text(), Instant.EPOCH);
         }
         Instant before = Instant.now();
-        MemberApi.Answer why = api.get(member, "/why");
+        MemberApi.MemberApiResponse why = api.get(member, "/why");
         Instant middle = before.plus(Duration.between(before, Instant.now()).dividedBy(2));
         JsonNode document = status.json();
-        return new MemberChecks.Said(
+        return new MemberChecks.MemberReport(
                 document,
-                why.isGood() ? why.json() : null,
+                why.isSuccess() ? why.json() : null,
                 document == null ? "it answers " + status.status() + " and no JSON" : "",
                 middle);
     }
@@ -238,11 +239,11 @@ public final class DoctorCommand extends StoreCommand {
         if (proxy == null) {
             return;
         }
-        switch (new HaproxyRuntime(proxy, PROXY_PATIENCE).send("show stat")) {
-            case RuntimeAnswer.Text(String text) ->
+        switch (new HaproxyRuntime(proxy, PROXY_TIMEOUT).send("show stat")) {
+            case RuntimeResponse.Text(String text) ->
                     ProxyChecks.statistics(
                             diagnosis, text, leader == null ? null : resolved(leader));
-            case RuntimeAnswer.Failed(String reason) ->
+            case RuntimeResponse.Failed(String reason) ->
                     diagnosis.fail("HAProxy", reason, "does it run, with a stats socket there?");
         }
     }

@@ -1,7 +1,7 @@
 package io.tamada.cli.doctor;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.StoreOptions;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.FeatureProvider;
@@ -22,7 +22,7 @@ final class FeatureChecks {
     /// health check, so any answer that is not a list of features is ignored.
     ///
     /// @param answer the member's answer to `GET /v1/features`.
-    static void member(String member, MemberApi.Answer answer, Diagnosis diagnosis) {
+    static void member(String member, MemberApi.MemberApiResponse answer, Diagnosis diagnosis) {
         List<FeatureReport> features = parse(answer);
         List<String> healthy =
                 features.stream().filter(FeatureReport::healthy).map(FeatureReport::name).toList();
@@ -32,7 +32,7 @@ final class FeatureChecks {
         for (FeatureReport feature : features) {
             for (FeatureCheck check : feature.checks()) {
                 diagnosis.add(
-                        new Diagnosis.Finding(
+                        new Diagnosis.DoctorFinding(
                                 Diagnosis.Grade.valueOf(check.grade().name()),
                                 member + " " + check.subject(),
                                 check.message(),
@@ -47,10 +47,10 @@ final class FeatureChecks {
         }
     }
 
-    private static List<FeatureReport> parse(MemberApi.Answer answer) {
+    private static List<FeatureReport> parse(MemberApi.MemberApiResponse answer) {
         try {
             FeatureList list =
-                    answer.isGood()
+                    answer.isSuccess()
                             ? ApiJson.MAPPER.readValue(answer.text(), FeatureList.class)
                             : null;
             return list == null || list.features() == null ? List.of() : list.features();
@@ -65,11 +65,11 @@ final class FeatureChecks {
         for (FeatureProvider provider : providers) {
             try {
                 provider.checkCluster(cluster, diagnosis);
-            } catch (StoreOptions.Failure | RuntimeException failure) {
+            } catch (DcsOptions.CommandException | RuntimeException failure) {
                 diagnosis.fail(
                         "feature " + provider.name(),
                         "its checks could not be completed: "
-                                + (failure instanceof StoreOptions.Failure
+                                + (failure instanceof DcsOptions.CommandException
                                         ? failure.getMessage()
                                         : failure.getClass().getName()),
                         "");

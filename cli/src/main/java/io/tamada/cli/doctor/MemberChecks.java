@@ -28,17 +28,20 @@ final class MemberChecks {
     private static final Duration CLOCK_FAIL = Duration.ofSeconds(30);
     private static final long MIB = 1L << 20;
     private static final long SLOT_WARN_BYTES = 256 * MIB;
-    private static final int ROOM_WARN_PERCENT = 15;
-    private static final int ROOM_FAIL_PERCENT = 5;
+    private static final int FREE_SPACE_WARN_PERCENT = 15;
+    private static final int FREE_SPACE_FAIL_PERCENT = 5;
 
     /// What a member answered.
     ///
     /// @param status `/patroni`; null when it does not answer.
     /// @param why `/why`; null when it does not answer that, as no Patroni does.
-    /// @param silence why it does not answer; empty when it does.
+    /// @param unreachableReason why it does not answer; empty when it does.
     /// @param askedAt the middle of the time that `/why` took, by the clock here.
-    record Said(
-            @Nullable JsonNode status, @Nullable JsonNode why, String silence, Instant askedAt) {}
+    record MemberReport(
+            @Nullable JsonNode status,
+            @Nullable JsonNode why,
+            String unreachableReason,
+            Instant askedAt) {}
 
     private final String scope;
     private final Diagnosis diagnosis;
@@ -64,18 +67,18 @@ final class MemberChecks {
                     "let an agent create the cluster, or write it by edit-config");
             return;
         }
-        List<String> wrong = new ArrayList<>(SettingsAsWritten.of(config.json()).mistakes());
+        List<String> wrong = new ArrayList<>(SettingsAsWritten.of(config.json()).errors());
         wrong.addAll(UnknownKeys.in(config.json()));
         wrong.forEach(
-                mistake ->
+                error ->
                         diagnosis.warn(
                                 "dynamic configuration",
-                                mistake,
+                                error,
                                 "it is not used as it is written: edit-config"));
         LeaseTiming timing =
                 config.timing(
                         view.members().stream().allMatch(Member::isTamada)
-                                ? ClusterConfig.MemberKinds.ONLY_TAMADAS
+                                ? ClusterConfig.MemberKinds.TAMADA_ONLY
                                 : ClusterConfig.MemberKinds.WITH_PATRONI);
         String wanted =
                 "ttl %d, loop_wait %d, retry_timeout %d"
@@ -83,11 +86,11 @@ final class MemberChecks {
                                 config.ttl().toSeconds(),
                                 config.loopWait().toSeconds(),
                                 config.retryTimeout().toSeconds());
-        boolean inForce =
+        boolean effective =
                 timing.ttl().equals(config.ttl())
                         && timing.loopWait().equals(config.loopWait())
                         && timing.retryTimeout().equals(config.retryTimeout());
-        if (inForce) {
+        if (effective) {
             diagnosis.ok("times", wanted);
         } else {
             diagnosis.warn(
@@ -130,10 +133,10 @@ final class MemberChecks {
                 : null;
     }
 
-    void leader(ClusterView view, Map<String, Said> said) {
+    void leader(ClusterView view, Map<String, MemberReport> reported) {
         if (change != null) {
             LeaderChangeCheck.report(change, diagnosis);
-            if (change.phase() != LeaderChange.Phase.RECONNECTION) {
+            if (change.phase() != LeaderChange.LeaderChangePhase.RECONNECTION) {
                 return;
             }
         }
@@ -142,12 +145,12 @@ final class MemberChecks {
             return;
         }
         String leader = view.leader().name().value();
-        Said own = said.get(leader);
+        MemberReport own = reported.get(leader);
         if (own != null && own.status() == null) {
             LeaderChangeCheck.reportUnreachableLeader(view, leader, diagnosis);
         }
         boolean agreed = true;
-        for (Map.Entry<String, Said> member : said.entrySet()) {
+        for (Map.Entry<String, MemberReport> member : reported.entrySet()) {
             JsonNode why = member.getValue().why();
             String other = why == null ? leader : why.path("leader").asText();
             if (!other.equals(leader)) {
@@ -166,7 +169,7 @@ final class MemberChecks {
             diagnosis.ok("leader", leader + ", all who answer agree");
         }
         boolean anyNext =
-                said.entrySet().stream()
+                reported.entrySet().stream()
                         .anyMatch(
                                 member ->
                                         !member.getKey().equals(leader)
@@ -180,12 +183,12 @@ final class MemberChecks {
         }
     }
 
-    private static boolean canBeNext(ClusterView view, String name, Said said) {
-        if (said.why() != null) {
-            return !said.why().has("why_not");
+    private static boolean canBeNext(ClusterView view, String name, MemberReport reported) {
+        if (reported.why() != null) {
+            return !reported.why().has("why_not");
         }
         Member member = view.member(name);
-        return said.status() != null
+        return reported.status() != null
                 && member != null
                 && !member.isTamada()
                 && PatroniMember.whyNot(view, member) == null;
@@ -203,12 +206,12 @@ final class MemberChecks {
                                                 + name));
     }
 
-    void member(ClusterView view, String name, Said said) {
-        JsonNode status = said.status();
+    void member(ClusterView view, String name, MemberReport reported) {
+        JsonNode status = reported.status();
         if (status == null) {
             diagnosis.fail(
                     name,
-                    "its API does not answer: " + said.silence(),
+                    "its API does not answer: " + reported.unreachableReason(),
                     "is the agent running there? If the machine has a new address, correct"
                             + " restapi.connect_address and postgresql.connect_address there and"
                             + " restart the service");
@@ -245,24 +248,24 @@ final class MemberChecks {
         }
         JsonNode guard = status.at("/tamada/guard");
         JsonNode watchdog = status.at("/tamada/watchdog");
-        rung(name, "guard", guard, watchdog.path("state").asText());
-        rung(name, "watchdog", watchdog, guard.path("state").asText());
+        layer(name, "guard", guard, watchdog.path("state").asText());
+        layer(name, "watchdog", watchdog, guard.path("state").asText());
         storage(name, status.at("/tamada/storage"));
         long walFree = status.at("/tamada/storage/wal_free_bytes").asLong(-1);
         status.at("/tamada/slots").forEach(slot -> slot(name, slot, walFree));
-        clock(name, said);
+        clock(name, reported);
     }
 
     /// @param other the state of the other rung: either ends a primary that nothing else ends.
-    private void rung(String member, String rung, JsonNode said, String other) {
-        String state = said.path("state").asText();
-        String about = member + ", " + rung;
-        if (said.isMissingNode() || state.equals("off")) {
+    private void layer(String member, String layer, JsonNode reported, String other) {
+        String state = reported.path("state").asText();
+        String about = member + ", " + layer;
+        if (reported.isMissingNode() || state.equals("off")) {
             return;
         }
         if (state.equals("unavailable") || state.equals("fired")) {
-            String text = state + ": " + said.path("reason").asText("no reason given");
-            boolean required = said.path("mode").asText().equals("required");
+            String text = state + ": " + reported.path("reason").asText("no reason given");
+            boolean required = reported.path("mode").asText().equals("required");
             if (required || state.equals("fired")) {
                 diagnosis.fail(about, text, "this member may not lead until that is mended");
             } else if (other.equals("ready") || other.equals("armed")) {
@@ -270,12 +273,13 @@ final class MemberChecks {
                         about,
                         text
                                 + "; the %s provides fencing instead, which is sufficient"
-                                        .formatted(rung.equals("watchdog") ? "guard" : "watchdog"));
+                                        .formatted(
+                                                layer.equals("watchdog") ? "guard" : "watchdog"));
             } else {
                 diagnosis.warn(
                         about,
                         text + "; a primary here does without it",
-                        rung.equals("watchdog")
+                        layer.equals("watchdog")
                                 ? "load the kernel module softdog and let the agent's user write"
                                         + " to /dev/watchdog, or set watchdog: {mode: off}"
                                 : "look at the agent's log, or set tamada: {guard: off}");
@@ -285,28 +289,31 @@ final class MemberChecks {
         }
     }
 
-    private void storage(String member, JsonNode said) {
-        if (said.has("trouble")) {
+    private void storage(String member, JsonNode reported) {
+        if (reported.has("trouble")) {
             diagnosis.fail(
                     member + ", storage",
-                    said.path("trouble").asText(),
+                    reported.path("trouble").asText(),
                     "make room or mend the disk: a primary hands over");
         }
-        room(member + ", data", said.path("free_bytes"), said.path("total_bytes"));
-        room(member + ", WAL", said.path("wal_free_bytes"), said.path("wal_total_bytes"));
+        freeSpace(member + ", data", reported.path("free_bytes"), reported.path("total_bytes"));
+        freeSpace(
+                member + ", WAL",
+                reported.path("wal_free_bytes"),
+                reported.path("wal_total_bytes"));
     }
 
-    private void room(String about, JsonNode free, JsonNode total) {
+    private void freeSpace(String about, JsonNode free, JsonNode total) {
         if (free.asLong(-1) < 0 || total.asLong() <= 0) {
             return;
         }
         long percent = free.asLong() * 100 / total.asLong();
         String text = "%d MiB free, %d %%".formatted(free.asLong() / MIB, percent);
-        String cure = "make room: a full disk stops the server";
-        if (percent < ROOM_FAIL_PERCENT) {
-            diagnosis.fail(about, text, cure);
-        } else if (percent < ROOM_WARN_PERCENT) {
-            diagnosis.warn(about, text, cure);
+        String hint = "make room: a full disk stops the server";
+        if (percent < FREE_SPACE_FAIL_PERCENT) {
+            diagnosis.fail(about, text, hint);
+        } else if (percent < FREE_SPACE_WARN_PERCENT) {
+            diagnosis.warn(about, text, hint);
         } else {
             diagnosis.ok(about, text);
         }
@@ -320,30 +327,30 @@ final class MemberChecks {
                         .formatted(
                                 slot.path("active").asBoolean() ? "in use" : "used by nobody",
                                 retained / MIB);
-        String cure =
+        String hint =
                 "bring its consumer back, or drop it; max_slot_wal_keep_size bounds what slots hold";
         if (slot.path("lost").asBoolean()) {
             diagnosis.fail(about, "has lost the WAL that it was for", "drop it and copy anew");
         } else if (walFreeBytes >= 0 && retained > walFreeBytes && retained > SLOT_WARN_BYTES) {
-            diagnosis.fail(about, text + ", more than there is room left", cure);
+            diagnosis.fail(about, text + ", more than there is room left", hint);
         } else if (retained > SLOT_WARN_BYTES) {
-            diagnosis.warn(about, text, cure);
+            diagnosis.warn(about, text, hint);
         }
     }
 
-    private void clock(String member, Said said) {
-        if (said.why() == null) {
+    private void clock(String member, MemberReport reported) {
+        if (reported.why() == null) {
             return;
         }
         try {
-            Instant there = Instant.parse(said.why().path("time").asText());
-            Duration apart = Duration.between(said.askedAt(), there).abs();
+            Instant there = Instant.parse(reported.why().path("time").asText());
+            Duration apart = Duration.between(reported.askedAt(), there).abs();
             String text = "%d ms from the clock here".formatted(apart.toMillis());
-            String cure = "let chrony or ntpd run: times of events and schedules are wrong";
+            String hint = "let chrony or ntpd run: times of events and schedules are wrong";
             if (apart.compareTo(CLOCK_FAIL) > 0) {
-                diagnosis.fail(member + ", clock", text, cure);
+                diagnosis.fail(member + ", clock", text, hint);
             } else if (apart.compareTo(CLOCK_WARN) > 0) {
-                diagnosis.warn(member + ", clock", text, cure);
+                diagnosis.warn(member + ", clock", text, hint);
             } else {
                 diagnosis.ok(member + ", clock", text);
             }

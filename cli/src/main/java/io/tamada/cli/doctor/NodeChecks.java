@@ -9,9 +9,9 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.tls.PemFiles;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// roles that it names.
 final class NodeChecks {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SLOW = Duration.ofMillis(100);
     private static final int TRIES = 3;
     private static final Duration EXPIRY_WARN = Duration.ofDays(30);
@@ -63,7 +63,8 @@ final class NodeChecks {
         managedEtcd = managed;
         for (HostPort endpoint : settings.hosts()) {
             Etcd3Settings alone =
-                    settings.withHosts(List.of(endpoint)).withSearch(Etcd3Settings.Search.NONE);
+                    settings.withHosts(List.of(endpoint))
+                            .withSearch(Etcd3Settings.SearchSettings.NONE);
             endpoint("etcd " + endpoint, alone);
         }
         if (settings.hosts().size() == 1 && !managed) {
@@ -91,7 +92,7 @@ final class NodeChecks {
                     "votes",
                     votes.text() + ": " + EtcdVotes.TWO_NODES,
                     "add a third node for automatic failover");
-        } else if (votes.outliveOne()) {
+        } else if (votes.toleratesOneFailure()) {
             diagnosis.ok("votes", votes.text() + "; etcd tolerates the failure of one voter");
         } else {
             diagnosis.warn(
@@ -114,15 +115,15 @@ final class NodeChecks {
             long bestNanos = Long.MAX_VALUE;
             for (int i = 0; i < TRIES; i++) {
                 long before = System.nanoTime();
-                switch (etcd.kv().range(new KeyRange.Key(Bytes.utf8("/tamada-doctor")), PATIENCE)) {
-                    case KvReply.Answered<RangeAnswer> _ ->
+                switch (etcd.kv().range(new KeyRange.Key(Bytes.utf8("/tamada-doctor")), TIMEOUT)) {
+                    case KvResult.Answered<RangeResult> _ ->
                             bestNanos = Math.min(bestNanos, System.nanoTime() - before);
-                    case KvReply.NotApplied<RangeAnswer>(_, String reason) -> {
-                        silent(about, reason);
+                    case KvResult.NotApplied<RangeResult>(_, String reason) -> {
+                        unreachable(about, reason);
                         return;
                     }
-                    case KvReply.Unknown<RangeAnswer>(String reason) -> {
-                        silent(about, reason);
+                    case KvResult.Unknown<RangeResult>(String reason) -> {
+                        unreachable(about, reason);
                         return;
                     }
                 }
@@ -140,7 +141,7 @@ final class NodeChecks {
         }
     }
 
-    private void silent(String about, String reason) {
+    private void unreachable(String about, String reason) {
         if (reason.contains("not supported for learner")) {
             diagnosis.ok(about, "a learner, which has no vote yet");
             return;
@@ -212,18 +213,18 @@ final class NodeChecks {
         X509Certificate first =
                 Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
         boolean automatic = NodeCertificates.isIssuedByNode(first);
-        String cure =
+        String hint =
                 automatic
                         ? "the node's agent should have renewed it; check that the agent runs, and read its log"
                         : renewal;
         Instant end = first.getNotAfter().toInstant();
         Duration life = Duration.between(first.getNotBefore().toInstant(), end);
         if (end.isBefore(now)) {
-            diagnosis.fail(about, "has expired on " + end, cure);
+            diagnosis.fail(about, "has expired on " + end, hint);
         } else if (end.isBefore(now.plus(shorter(EXPIRY_FAIL, life.dividedBy(8))))) {
-            diagnosis.fail(about, "expires on " + end, cure);
+            diagnosis.fail(about, "expires on " + end, hint);
         } else if (end.isBefore(now.plus(shorter(EXPIRY_WARN, life.dividedBy(4))))) {
-            diagnosis.warn(about, "expires on " + end, cure);
+            diagnosis.warn(about, "expires on " + end, hint);
         } else {
             diagnosis.ok(
                     about,
@@ -242,7 +243,7 @@ final class NodeChecks {
         PostgresqlSettings postgresql = settings.postgresql();
         var superuser = postgresql.superuser();
         var login =
-                new MemberQuery.Login(
+                new MemberQuery.QueryLogin(
                         superuser.username() == null ? "postgres" : superuser.username(),
                         superuser.password() == null ? null : superuser.password().reveal(),
                         postgresql.database(),
@@ -250,7 +251,7 @@ final class NodeChecks {
         role(server, login, login.user(), "superuser");
         String replication = postgresql.replication().username();
         role(server, login, replication == null ? "replicator" : replication, "replication");
-        PostgresqlSettings.Login rewind = postgresql.rewind();
+        PostgresqlSettings.DatabaseLogin rewind = postgresql.rewind();
         if (rewind != null) {
             role(
                     server,
@@ -260,24 +261,24 @@ final class NodeChecks {
         }
     }
 
-    private void role(HostPort server, MemberQuery.Login login, String name, String use) {
+    private void role(HostPort server, MemberQuery.QueryLogin login, String name, String use) {
         String about = "role " + name + " (" + use + ")";
-        switch (MemberQuery.ask(
+        switch (MemberQuery.query(
                 server.host(),
                 server.port(),
                 login,
                 null,
                 RIGHTS + " '" + name.replace("'", "''") + "'")) {
-            case MemberQuery.Answer.Rows(_, var rows) ->
+            case MemberQuery.QueryResult.Rows(_, var rows) ->
                     rights(about, use, rows.isEmpty() ? null : rows.getFirst());
-            case MemberQuery.Answer.Failed(String state, String message) ->
+            case MemberQuery.QueryResult.Failed(String state, String message) ->
                     diagnosis.warn(
                             about,
                             "cannot be looked at on %s: %s".formatted(server, message),
                             "28P01".equals(state)
                                     ? "the superuser's password in the file is wrong"
                                     : "let pg_hba.conf admit the superuser from here");
-            case MemberQuery.Answer.OtherRole _ -> throw new IllegalStateException(about);
+            case MemberQuery.QueryResult.OtherRole _ -> throw new IllegalStateException(about);
         }
     }
 

@@ -2,8 +2,8 @@ package io.tamada.cli.doctor;
 
 import io.tamada.cli.haproxy.ProxyCoverage;
 import io.tamada.cli.haproxy.ProxySurvey;
-import io.tamada.command.StoreOptions;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.DcsOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Diagnosis;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ final class ProxyChecks {
 
     private ProxyChecks() {}
 
-    static void coverage(Diagnosis diagnosis, StoreSettings settings, ClusterView view)
-            throws StoreOptions.Failure {
+    static void coverage(Diagnosis diagnosis, DcsSettings settings, ClusterView view)
+            throws DcsOptions.CommandException {
         for (ProxyCoverage.Gap gap : ProxySurvey.gaps(settings, view)) {
             diagnosis.warn("proxy", gap.text(), ProxyCoverage.ADVICE);
         }

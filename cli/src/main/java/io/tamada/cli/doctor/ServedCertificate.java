@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// is read.
 public final class ServedCertificate {
 
-    private static final int PATIENCE_MILLIS = (int) Duration.ofSeconds(3).toMillis();
+    private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
 
     /// PostgreSQL's request to go on with TLS, and its consent.
     private static final int SSL_REQUEST = 80_877_103;
 
     private static final int SSL_REQUEST_BYTES = 8;
-    private static final int CONSENT = 'S';
+    private static final int SSL_ACCEPTED = 'S';
 
     private ServedCertificate() {}
 
@@ -39,13 +39,13 @@ public final class ServedCertificate {
             throws IOException {
         AtomicReference<X509Certificate @Nullable []> shown = new AtomicReference<>();
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(server.host(), server.port()), PATIENCE_MILLIS);
-            socket.setSoTimeout(PATIENCE_MILLIS);
-            if (isPostgres && !consents(socket)) {
+            socket.connect(new InetSocketAddress(server.host(), server.port()), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            if (isPostgres && !acceptsTls(socket)) {
                 return List.of();
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new Looking(shown)}, null);
+            context.init(null, new TrustManager[] {new ChainCapture(shown)}, null);
             try (SSLSocket secured =
                     (SSLSocket)
                             context.getSocketFactory()
@@ -64,20 +64,20 @@ public final class ServedCertificate {
         return chain == null ? List.of() : List.of(chain);
     }
 
-    private static boolean consents(Socket socket) throws IOException {
+    private static boolean acceptsTls(Socket socket) throws IOException {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         out.writeInt(SSL_REQUEST_BYTES);
         out.writeInt(SSL_REQUEST);
         out.flush();
-        return new DataInputStream(socket.getInputStream()).read() == CONSENT;
+        return new DataInputStream(socket.getInputStream()).read() == SSL_ACCEPTED;
     }
 
     /// Looks at the chain and judges nothing: an expired one has to be seen as well.
-    private static final class Looking extends PeerTls.AnyPeer {
+    private static final class ChainCapture extends PeerTls.AnyPeer {
 
         private final AtomicReference<X509Certificate @Nullable []> shown;
 
-        Looking(AtomicReference<X509Certificate @Nullable []> shown) {
+        ChainCapture(AtomicReference<X509Certificate @Nullable []> shown) {
             this.shown = shown;
         }
 

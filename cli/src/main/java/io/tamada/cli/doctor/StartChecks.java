@@ -3,30 +3,31 @@ package io.tamada.cli.doctor;
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.rest.control.StartCheck;
+import io.tamada.rest.control.TrialStartCheck;
 import java.util.List;
 import java.util.Map;
 
 /// Asks each member whether its server would start again.
 record StartChecks(Diagnosis diagnosis) {
 
-    /// @param said earlier answers; members that are unreachable or run Patroni are skipped.
-    void run(MemberApi api, List<Member> members, Map<String, MemberChecks.Said> said) {
+    /// @param reported earlier answers; members that are unreachable or run Patroni are skipped.
+    void run(MemberApi api, List<Member> members, Map<String, MemberChecks.MemberReport> reported) {
         for (Member member : members) {
-            MemberChecks.Said earlier = said.get(member.name().value());
+            MemberChecks.MemberReport earlier = reported.get(member.name().value());
             if (earlier != null && earlier.why() != null) {
-                report(member.name().value(), api.send(member, "POST", StartCheck.PATH, "{}"));
+                report(member.name().value(), api.send(member, "POST", TrialStartCheck.PATH, "{}"));
             }
         }
     }
 
-    void report(String member, MemberApi.Answer answer) {
+    void report(String member, MemberApi.MemberApiResponse answer) {
         if (answer.status() == 404) {
             // An older release has no start check.
             return;
         }
         String about = member + ", next start";
-        StartCheck.Result result = StartCheck.Result.parse(answer.text());
+        TrialStartCheck.TrialStartResult result =
+                TrialStartCheck.TrialStartResult.parse(answer.text());
         if (result == null || result.error() != null) {
             diagnosis.warn(
                     about,

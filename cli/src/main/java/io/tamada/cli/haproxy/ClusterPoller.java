@@ -1,7 +1,7 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ClusterDocument;
 import io.tamada.cli.cluster.ClusterSource;
+import io.tamada.cli.cluster.ReportedCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,10 +24,11 @@ final class ClusterPoller {
 
     /// A member that cannot reach etcd answers with the last state that it has read. The most
     /// recent answer is the one with the highest timeline, preferably from the leader itself.
-    static final Comparator<Answer> OLDEST_FIRST =
-            Comparator.comparingLong(Answer::timeline).thenComparing(Answer::isFromLeader);
+    static final Comparator<PolledCluster> OLDEST_FIRST =
+            Comparator.comparingLong(PolledCluster::timeline)
+                    .thenComparing(PolledCluster::isFromLeader);
 
-    record Answer(URI source, ClusterDocument cluster) {
+    record PolledCluster(URI source, ReportedCluster cluster) {
 
         boolean isFromLeader() {
             return leader().filter(leader -> apiRoot(URI.create(leader.apiUrl())).equals(source))
@@ -42,12 +43,14 @@ final class ClusterPoller {
                     .orElse(0);
         }
 
-        private Optional<ClusterDocument.Member> leader() {
-            return cluster.members().stream().filter(ClusterDocument.Member::leads).findFirst();
+        private Optional<ReportedCluster.ReportedMember> leader() {
+            return cluster.members().stream()
+                    .filter(ReportedCluster.ReportedMember::leads)
+                    .findFirst();
         }
     }
 
-    record Result(List<Answer> answers, List<String> errors) {}
+    record PollResult(List<PolledCluster> answers, List<String> errors) {}
 
     private final @Nullable Path caFile;
     private ClusterSource source;
@@ -63,14 +66,15 @@ final class ClusterPoller {
         return url.resolve("/");
     }
 
-    Result poll(Collection<URI> members) throws InterruptedException {
-        List<Callable<Answer>> requests = new ArrayList<>();
+    PollResult poll(Collection<URI> members) throws InterruptedException {
+        List<Callable<PolledCluster>> requests = new ArrayList<>();
         ClusterSource client = source;
-        members.forEach(member -> requests.add(() -> new Answer(member, client.read(member))));
-        List<Answer> answers = new ArrayList<>();
+        members.forEach(
+                member -> requests.add(() -> new PolledCluster(member, client.read(member))));
+        List<PolledCluster> answers = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<Answer> request : threads.invokeAll(requests)) {
+            for (Future<PolledCluster> request : threads.invokeAll(requests)) {
                 if (request.state() == Future.State.SUCCESS) {
                     answers.add(request.resultNow());
                 } else {
@@ -86,6 +90,6 @@ final class ClusterPoller {
                 errors.add(String.valueOf(unreadable.getMessage()));
             }
         }
-        return new Result(answers, errors);
+        return new PollResult(answers, errors);
     }
 }

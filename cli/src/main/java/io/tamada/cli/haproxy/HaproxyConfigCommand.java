@@ -1,7 +1,7 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ClusterDocument;
 import io.tamada.cli.cluster.ClusterSource;
+import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.config.TextFile;
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
@@ -195,7 +195,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             defaultValue = "OPTIONS",
             description =
                     "How health is asked: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private RestCheck.Method method = RestCheck.Method.OPTIONS;
+    private RestCheck.CheckMethod method = RestCheck.CheckMethod.OPTIONS;
 
     @Option(names = "--check-tls", description = "The members' REST API speaks https.")
     private boolean checkTls;
@@ -241,9 +241,12 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         boolean tls = checkTls;
         if (!from.isEmpty()) {
             try {
-                ClusterDocument cluster = readFirst();
+                ReportedCluster cluster = readFirst();
                 members = proxied(cluster);
-                tls = tls || cluster.members().stream().anyMatch(ClusterDocument.Member::overTls);
+                tls =
+                        tls
+                                || cluster.members().stream()
+                                        .anyMatch(ReportedCluster.ReportedMember::overTls);
             } catch (IOException unreadable) {
                 warn(unreadable.getMessage());
                 return CommandLine.ExitCode.SOFTWARE;
@@ -301,9 +304,9 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
 
     private int changeRunning(List<ProxyMember> members) {
         ProxySlots unknown = ProxySlots.of(List.of(), 1);
-        Reconciliation outcome =
+        Reconciliation result =
                 new HaproxyRuntime(runtimeSocket, RUNTIME_TIMEOUT).reconcile(unknown, members);
-        return switch (outcome) {
+        return switch (result) {
             case Reconciliation.Done(ProxySlots served, int commandsSent) -> {
                 command()
                         .getOut()
@@ -332,11 +335,11 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                     resolve
                             ? new RepeatedLookup(new RepeatedLookup.ThisMachine(), this::warn)
                                     .of(members)
-                            : new RepeatedLookup.Names(members, Set.of());
+                            : new RepeatedLookup.QualifiedNames(members, Set.of());
             ProxySettings settings =
                     ProxySettings.defaults()
                             .withListen(
-                                    new ProxySettings.Listen(
+                                    new ProxySettings.ProxyListen(
                                             bind, writePort, readPort, statisticsPort))
                             .withReads(balance.reads)
                             .withSlots(slots)
@@ -350,7 +353,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         }
     }
 
-    private RestCheck.@Nullable Credentials credentials() {
+    private RestCheck.@Nullable CheckCredentials credentials() {
         if (checkUser == null && checkPasswordFile == null) {
             return null;
         }
@@ -358,13 +361,14 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             throw usage("--check-user and --check-password-file go together.");
         }
         try {
-            return new RestCheck.Credentials(checkUser, TextFile.read(checkPasswordFile).strip());
+            return new RestCheck.CheckCredentials(
+                    checkUser, TextFile.read(checkPasswordFile).strip());
         } catch (IOException unreadable) {
             throw usage("--check-password-file: cannot be read: " + unreadable.getMessage());
         }
     }
 
-    private ClusterDocument readFirst() throws IOException {
+    private ReportedCluster readFirst() throws IOException {
         var source = ClusterSource.trusting(caFile, READ_TIMEOUT);
         for (URI address : from.subList(0, from.size() - 1)) {
             try {
@@ -376,9 +380,9 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
         return source.read(from.getLast());
     }
 
-    private List<ProxyMember> proxied(ClusterDocument cluster) throws IOException {
+    private List<ProxyMember> proxied(ReportedCluster cluster) throws IOException {
         var members = new ArrayList<ProxyMember>();
-        for (ClusterDocument.Member member : cluster.members()) {
+        for (ReportedCluster.ReportedMember member : cluster.members()) {
             try {
                 ProxyMember server = ProxyMembers.of(member, this::warn);
                 if (server != null) {

@@ -20,19 +20,19 @@ final class KnownMembers {
 
     /// @param server with an IP address as its host.
     /// @param api the root of the member's REST API.
-    record Entry(ProxyMember server, URI api) {}
+    record KnownMember(ProxyMember server, URI api) {}
 
-    private final SortedMap<String, Entry> entries = new TreeMap<>();
+    private final SortedMap<String, KnownMember> entries = new TreeMap<>();
     private final Map<String, Duration> absentSince = new HashMap<>();
 
-    KnownMembers(List<Entry> initial) {
+    KnownMembers(List<KnownMember> initial) {
         initial.forEach(entry -> entries.put(entry.server().name(), entry));
     }
 
     /// @param isFromLeader whether the leader itself has reported the list.
     /// @param now the reading of a monotonic clock.
-    void update(List<Entry> listed, boolean isFromLeader, Duration now) {
-        for (Entry entry : List.copyOf(entries.values())) {
+    void update(List<KnownMember> listed, boolean isFromLeader, Duration now) {
+        for (KnownMember entry : List.copyOf(entries.values())) {
             String name = entry.server().name();
             boolean isListed = listed.stream().anyMatch(one -> one.server().name().equals(name));
             if (isListed || !isFromLeader) {
@@ -51,24 +51,24 @@ final class KnownMembers {
         return now.minus(absentSince.computeIfAbsent(name, _ -> now)).compareTo(REMOVAL_DELAY) >= 0;
     }
 
-    private static boolean isReplaced(Entry absent, List<Entry> listed) {
+    private static boolean isReplaced(KnownMember absent, List<KnownMember> listed) {
         return listed.stream()
-                .map(Entry::server)
+                .map(KnownMember::server)
                 .anyMatch(
                         server ->
                                 server.host().equals(absent.server().host())
                                         && server.postgresPort() == absent.server().postgresPort());
     }
 
-    @Nullable Entry named(String name) {
+    @Nullable KnownMember named(String name) {
         return entries.get(name);
     }
 
-    List<Entry> entries() {
+    List<KnownMember> entries() {
         return List.copyOf(entries.values());
     }
 
     List<ProxyMember> servers() {
-        return entries.values().stream().map(Entry::server).toList();
+        return entries.values().stream().map(KnownMember::server).toList();
     }
 }

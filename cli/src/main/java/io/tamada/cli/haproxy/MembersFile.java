@@ -24,9 +24,9 @@ record MembersFile(Path path, String seeds) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /// @param scope the name of the cluster; empty if it is unknown.
-    record Content(String scope, List<KnownMembers.Entry> members) {
+    record StoredMembers(String scope, List<KnownMembers.KnownMember> members) {
 
-        static final Content EMPTY = new Content("", List.of());
+        static final StoredMembers EMPTY = new StoredMembers("", List.of());
     }
 
     static MembersFile nextTo(Path configFile, List<URI> seeds) {
@@ -35,16 +35,16 @@ record MembersFile(Path path, String seeds) {
                 String.join(",", seeds.stream().map(URI::toString).sorted().toList()));
     }
 
-    Content read() throws IOException {
+    StoredMembers read() throws IOException {
         try {
             JsonNode root = JSON.readTree(Files.readString(path));
             if (!root.path("from").asText().equals(seeds)) {
-                return Content.EMPTY;
+                return StoredMembers.EMPTY;
             }
-            List<KnownMembers.Entry> members = new ArrayList<>();
+            List<KnownMembers.KnownMember> members = new ArrayList<>();
             for (JsonNode member : root.path("members")) {
                 members.add(
-                        new KnownMembers.Entry(
+                        new KnownMembers.KnownMember(
                                 new ProxyMember(
                                         member.path("name").asText(),
                                         member.path("address").asText(),
@@ -53,18 +53,18 @@ record MembersFile(Path path, String seeds) {
                                         member.path("pooler_port").asInt()),
                                 URI.create(member.path("api_url").asText())));
             }
-            return new Content(root.path("scope").asText(), members);
+            return new StoredMembers(root.path("scope").asText(), members);
         } catch (NoSuchFileException firstStart) {
-            return Content.EMPTY;
+            return StoredMembers.EMPTY;
         } catch (IllegalArgumentException damaged) {
             throw new IOException(damaged.getMessage(), damaged);
         }
     }
 
-    void write(Content content) throws IOException {
+    void write(StoredMembers content) throws IOException {
         ObjectNode root = JSON.createObjectNode().put("from", seeds).put("scope", content.scope());
         ArrayNode members = root.putArray("members");
-        for (KnownMembers.Entry entry : content.members()) {
+        for (KnownMembers.KnownMember entry : content.members()) {
             ProxyMember server = entry.server();
             members.addObject()
                     .put("name", server.name())

@@ -1,6 +1,6 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class MembershipFollower {
         this.proxy = proxy;
         this.file = file;
         this.log = log;
-        MembersFile.Content stored = MembersFile.Content.EMPTY;
+        MembersFile.StoredMembers stored = MembersFile.StoredMembers.EMPTY;
         try {
             stored = file.read();
         } catch (IOException damaged) {
@@ -66,7 +66,7 @@ final class MembershipFollower {
     /// @param now the time since the command started.
     void cycle(Duration now) throws InterruptedException {
         Set<String> problems = new LinkedHashSet<>();
-        ClusterPoller.Answer answer = mostRecentAnswer(problems::add);
+        ClusterPoller.PolledCluster answer = mostRecentAnswer(problems::add);
         if (answer != null) {
             scope = answer.cluster().scope();
             known.update(entries(answer.cluster(), problems::add), answer.isFromLeader(), now);
@@ -76,7 +76,7 @@ final class MembershipFollower {
             logMembers();
             proxy.apply(known.servers(), now, log, problems::add);
             try {
-                file.write(new MembersFile.Content(scope, known.entries()));
+                file.write(new MembersFile.StoredMembers(scope, known.entries()));
             } catch (IOException failed) {
                 problems.add("cannot store the list of members: " + FileFailure.text(failed));
             }
@@ -102,13 +102,13 @@ final class MembershipFollower {
     }
 
     /// Polls the seeds and the known members, and then any other members that they list.
-    private ClusterPoller.@Nullable Answer mostRecentAnswer(Consumer<String> problems)
+    private ClusterPoller.@Nullable PolledCluster mostRecentAnswer(Consumer<String> problems)
             throws InterruptedException {
         Set<URI> first = new LinkedHashSet<>();
         seeds.forEach(seed -> first.add(ClusterPoller.apiRoot(seed)));
         known.entries().forEach(entry -> first.add(entry.api()));
-        ClusterPoller.Result result = poller.poll(first);
-        List<ClusterPoller.Answer> answers = ofThisCluster(result.answers(), problems);
+        ClusterPoller.PollResult result = poller.poll(first);
+        List<ClusterPoller.PolledCluster> answers = ofThisCluster(result.answers(), problems);
         List<URI> others =
                 answers.stream()
                         .flatMap(answer -> answer.cluster().members().stream())
@@ -127,10 +127,10 @@ final class MembershipFollower {
     }
 
     /// A machine that has left the cluster may have joined another one.
-    private List<ClusterPoller.Answer> ofThisCluster(
-            List<ClusterPoller.Answer> answers, Consumer<String> problems) {
-        List<ClusterPoller.Answer> own = new ArrayList<>();
-        for (ClusterPoller.Answer answer : answers) {
+    private List<ClusterPoller.PolledCluster> ofThisCluster(
+            List<ClusterPoller.PolledCluster> answers, Consumer<String> problems) {
+        List<ClusterPoller.PolledCluster> own = new ArrayList<>();
+        for (ClusterPoller.PolledCluster answer : answers) {
             if (scope.isEmpty()) {
                 scope = answer.cluster().scope();
             }
@@ -145,14 +145,15 @@ final class MembershipFollower {
         return own;
     }
 
-    private List<KnownMembers.Entry> entries(ClusterDocument cluster, Consumer<String> problems) {
-        List<KnownMembers.Entry> entries = new ArrayList<>();
-        for (ClusterDocument.Member member : cluster.members()) {
-            KnownMembers.Entry entry = known.named(member.name());
+    private List<KnownMembers.KnownMember> entries(
+            ReportedCluster cluster, Consumer<String> problems) {
+        List<KnownMembers.KnownMember> entries = new ArrayList<>();
+        for (ReportedCluster.ReportedMember member : cluster.members()) {
+            KnownMembers.KnownMember entry = known.named(member.name());
             try {
                 ProxyMember server = ProxyMembers.of(member, problems);
                 if (server != null) {
-                    entry = new KnownMembers.Entry(resolved(server, entry), api(member));
+                    entry = new KnownMembers.KnownMember(resolved(server, entry), api(member));
                 }
             } catch (UnknownHostException unknown) {
                 problems.accept(
@@ -171,7 +172,8 @@ final class MembershipFollower {
 
     /// HAProxy's runtime socket accepts only addresses. If a name has several, the one in use
     /// stays.
-    private static ProxyMember resolved(ProxyMember server, KnownMembers.@Nullable Entry previous)
+    private static ProxyMember resolved(
+            ProxyMember server, KnownMembers.@Nullable KnownMember previous)
             throws UnknownHostException {
         if (server.hasLiteralAddress()) {
             return server;
@@ -186,7 +188,7 @@ final class MembershipFollower {
                         : addresses.getFirst());
     }
 
-    private static URI api(ClusterDocument.Member member) {
+    private static URI api(ReportedCluster.ReportedMember member) {
         return ClusterPoller.apiRoot(URI.create(member.apiUrl()));
     }
 }

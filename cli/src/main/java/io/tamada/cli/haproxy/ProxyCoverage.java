@@ -24,7 +24,7 @@ public final class ProxyCoverage {
     private static final int MIN_CHECKS = 5;
 
     /// A proxy has stopped checking after this time, or after three of its intervals if longer.
-    private static final Duration MIN_SILENCE = Duration.ofSeconds(5);
+    private static final Duration MIN_UNCHECKED_TIME = Duration.ofSeconds(5);
 
     private static final Set<String> LOCALHOST = Set.of("127.0.0.1", "0:0:0:0:0:0:0:1");
 
@@ -72,7 +72,8 @@ public final class ProxyCoverage {
     void add(String member, String address, JsonNode proxies) {
         List<Client> current = new ArrayList<>();
         for (JsonNode proxy : proxies) {
-            long silence = Math.max(MIN_SILENCE.toMillis(), 3 * proxy.path("interval_ms").asLong());
+            long silence =
+                    Math.max(MIN_UNCHECKED_TIME.toMillis(), 3 * proxy.path("interval_ms").asLong());
             String from = proxy.path("address").asText();
             if (proxy.path("age_ms").asLong() <= silence) {
                 current.add(

@@ -1,6 +1,6 @@
 package io.tamada.cli.haproxy;
 
-import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.haproxy.ProxyMember;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,8 @@ final class ProxyMembers {
 
     /// @return null if the member has not published its addresses yet.
     /// @throws IllegalArgumentException if HAProxy cannot use the member's name or address.
-    static @Nullable ProxyMember of(ClusterDocument.Member member, Consumer<String> warnings) {
+    static @Nullable ProxyMember of(
+            ReportedCluster.ReportedMember member, Consumer<String> warnings) {
         if (member.host().isEmpty() || member.apiUrl().isEmpty()) {
             warnings.accept("member " + member.name() + " has no address yet and is left out");
             return null;

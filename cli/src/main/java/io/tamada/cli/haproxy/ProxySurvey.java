@@ -1,10 +1,10 @@
 package io.tamada.cli.haproxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import java.net.InetAddress;
@@ -34,8 +34,8 @@ public final class ProxySurvey {
     private ProxySurvey() {}
 
     /// The gaps that concern any member that can become the leader.
-    public static List<ProxyCoverage.Gap> gaps(StoreSettings settings, ClusterView view)
-            throws StoreOptions.Failure {
+    public static List<ProxyCoverage.Gap> gaps(DcsSettings settings, ClusterView view)
+            throws DcsOptions.CommandException {
         List<String> possibleLeaders =
                 view.members().stream()
                         .filter(
@@ -51,8 +51,8 @@ public final class ProxySurvey {
     ///
     /// @param candidate empty if any eligible member may be chosen.
     public static void warnAboutCandidate(
-            StoreSettings settings, ClusterView view, String candidate, Consumer<String> warnings)
-            throws StoreOptions.Failure {
+            DcsSettings settings, ClusterView view, String candidate, Consumer<String> warnings)
+            throws DcsOptions.CommandException {
         List<String> candidates =
                 candidate.isEmpty()
                         ? view.members().stream()
@@ -71,13 +71,12 @@ public final class ProxySurvey {
     /// @param file the configuration file of the new member.
     public static void warnAboutNewMember(Path file, Consumer<String> warnings) {
         try {
-            StoreOptions store = StoreOptions.of(file, null);
-            StoreSettings settings = store.settings();
-            ClusterView view =
-                    StoreOptions.read(settings, StoreOptions.scope(null, settings)).view();
+            DcsOptions store = DcsOptions.of(file, null);
+            DcsSettings settings = store.settings();
+            ClusterView view = DcsOptions.read(settings, DcsOptions.scope(null, settings)).view();
             List<String> self = List.of(store.requireAgent().name().value());
             warn(gaps(settings, view, self, NEW_MEMBER_TIMEOUT), warnings);
-        } catch (StoreOptions.Failure failure) {
+        } catch (DcsOptions.CommandException failure) {
             warnings.accept(
                     "could not determine whether every proxy checks this node; run tamada doctor: "
                             + failure.getMessage());
@@ -90,8 +89,8 @@ public final class ProxySurvey {
 
     /// @param timeout how long to wait for a gap to close.
     private static List<ProxyCoverage.Gap> gaps(
-            StoreSettings settings, ClusterView view, List<String> members, Duration timeout)
-            throws StoreOptions.Failure {
+            DcsSettings settings, ClusterView view, List<String> members, Duration timeout)
+            throws DcsOptions.CommandException {
         MemberApi api = new MemberApi(settings, REQUEST_TIMEOUT);
         long started = System.nanoTime();
         List<ProxyCoverage.Gap> gaps;
@@ -99,7 +98,7 @@ public final class ProxySurvey {
             gaps = coverage(api, view).gaps(members);
         } while (!gaps.isEmpty()
                 && System.nanoTime() - started < timeout.toNanos()
-                && Watch.slept(POLL_INTERVAL_SECONDS));
+                && WatchOptions.slept(POLL_INTERVAL_SECONDS));
         return gaps;
     }
 

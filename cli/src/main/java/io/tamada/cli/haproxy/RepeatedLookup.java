@@ -23,10 +23,10 @@ final class RepeatedLookup {
 
     /// @param members the members, names qualified where only a search domain makes them known
     /// @param hosts those of their hosts that HAProxy can look up again
-    record Names(List<ProxyMember> members, Set<String> hosts) {}
+    record QualifiedNames(List<ProxyMember> members, Set<String> hosts) {}
 
     /// What this machine knows of names.
-    interface Machine {
+    interface NameResolution {
 
         /// Whether the name servers have an address for the name as it is written.
         ///
@@ -39,15 +39,15 @@ final class RepeatedLookup {
         List<String> searchDomains();
     }
 
-    private final Machine machine;
+    private final NameResolution machine;
     private final Consumer<String> warnings;
 
-    RepeatedLookup(Machine machine, Consumer<String> warnings) {
+    RepeatedLookup(NameResolution machine, Consumer<String> warnings) {
         this.machine = machine;
         this.warnings = warnings;
     }
 
-    Names of(List<ProxyMember> members) {
+    QualifiedNames of(List<ProxyMember> members) {
         List<ProxyMember> written = new ArrayList<>();
         Set<String> hosts = new HashSet<>();
         for (ProxyMember member : members) {
@@ -57,7 +57,7 @@ final class RepeatedLookup {
                 hosts.add(named.host());
             }
         }
-        return new Names(written, hosts);
+        return new QualifiedNames(written, hosts);
     }
 
     private ProxyMember qualified(ProxyMember member) {
@@ -92,7 +92,7 @@ final class RepeatedLookup {
     }
 
     /// The machine that this runs on, which is to be the one that HAProxy runs on.
-    static final class ThisMachine implements Machine {
+    static final class ThisMachine implements NameResolution {
 
         @Override
         public boolean servedByDns(String name) throws NamingException {

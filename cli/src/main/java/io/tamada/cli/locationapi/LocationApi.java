@@ -42,7 +42,7 @@ public final class LocationApi implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final ObjectMapper json = new ObjectMapper();
-    private volatile WrongAnswer lie = WrongAnswer.NONE;
+    private volatile ResponseFault lie = ResponseFault.NONE;
     private volatile List<String> remembered = List.of();
 
     /// @param hosts where the instances are now; asked at each request.
@@ -58,7 +58,7 @@ public final class LocationApi implements AutoCloseable {
         this.clock = clock;
         server = HttpServer.create(listen, 0);
         server.setExecutor(threads);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
@@ -67,12 +67,12 @@ public final class LocationApi implements AutoCloseable {
     }
 
     /// From now on the answers are wrong in this way.
-    public void tell(WrongAnswer next) {
+    public void setFault(ResponseFault next) {
         remembered = hosts.get();
         lie = next;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
             if (exchange.getRequestMethod().equals("PUT") && path.startsWith(LIE)) {
@@ -87,7 +87,7 @@ public final class LocationApi implements AutoCloseable {
 
     private int lieNamed(String name) {
         try {
-            tell(WrongAnswer.valueOf(name.toUpperCase(Locale.ROOT)));
+            setFault(ResponseFault.valueOf(name.toUpperCase(Locale.ROOT)));
             return OK;
         } catch (IllegalArgumentException unknown) {
             return NOT_FOUND;
@@ -95,8 +95,8 @@ public final class LocationApi implements AutoCloseable {
     }
 
     private void locations(HttpExchange exchange, String asked) throws IOException {
-        WrongAnswer now = lie;
-        if (now == WrongAnswer.SLOW) {
+        ResponseFault now = lie;
+        if (now == ResponseFault.SLOW) {
             try {
                 Thread.sleep(LONGER_THAN_ANYBODY_WAITS);
             } catch (InterruptedException closing) {
@@ -118,7 +118,7 @@ public final class LocationApi implements AutoCloseable {
         }
     }
 
-    private List<String> distorted(List<String> present, WrongAnswer now) {
+    private List<String> distorted(List<String> present, ResponseFault now) {
         return switch (now) {
             case EMPTY -> List.of();
             case PARTIAL -> present.subList(0, Math.max(0, present.size() - 1));

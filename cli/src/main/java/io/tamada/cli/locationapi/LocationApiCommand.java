@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 public final class LocationApiCommand implements Callable<Integer> {
 
     private static final int FAILED = 1;
-    private static final int HIGHEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     @Option(names = "--app", required = true, description = "The application's name.")
     private String application = "";
@@ -74,7 +74,7 @@ public final class LocationApiCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (port < 0 || port > HIGHEST_PORT) {
+        if (port < 0 || port > MAX_PORT) {
             System.err.println("--port: found " + port + ", expected a port");
             return 2;
         }

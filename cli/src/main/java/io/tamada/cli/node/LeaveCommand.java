@@ -1,8 +1,8 @@
 package io.tamada.cli.node;
 
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
                         + " stops. With NAME, a node that is stopped or lost is removed; run this on"
                         + " any other node.",
         footer = {"", "Example: tamada leave db2", "Example: docker exec NODE tamada leave"})
-public final class LeaveCommand extends StoreCommand {
+public final class LeaveCommand extends DcsCommand {
 
     private static final int NAME_LIMIT = 255;
 
@@ -27,21 +27,21 @@ public final class LeaveCommand extends StoreCommand {
     private @Nullable String name;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (name == null) {
-            new LocalDeparture(store.agent(), this::say).run();
+            new LocalDeparture(store.agent(), this::printMessage).run();
         } else if (name.isBlank() || name.length() > NAME_LIMIT) {
             // A script's unset variable must not remove the local node.
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "NAME: found %d characters, expected the name of a member, of 1 to %d characters"
                             .formatted(name.strip().length(), NAME_LIMIT));
         } else {
-            new MemberRemoval(store.settings(), this::say).run(name.strip());
+            new MemberRemoval(store.settings(), this::printMessage).run(name.strip());
         }
     }
 
-    private void say(String line) {
+    private void printMessage(String line) {
         print(line + "\n");
     }
 }

@@ -1,14 +1,14 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.run.SoleAgent;
+import io.tamada.agent.run.SingleAgentCheck;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreOptions.Failure;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
 import io.tamada.platform.os.FileFailure;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// @param agent null in a container, which has no configuration file of an agent.
 record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
 
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(90);
 
-    void run() throws Failure {
+    void run() throws CommandException {
         Path volume = NodeVolume.of(agent);
         if (!NodeVolume.hasNode(volume)
                 || !System.getenv().getOrDefault("ETCD_HOSTS", "").isBlank()) {
-            throw new Failure(
+            throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     ("found no node with managed etcd in %s. To remove a member that uses an"
                                     + " external etcd (etcd3 or ETCD_HOSTS), or a node of another"
@@ -41,11 +41,11 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
         }
         try {
             String unit = unit();
-            request.ask(/* forced= */ false);
+            request.submit(/* forced= */ false);
             out.accept("Asking this node to leave the cluster.");
-            OperatorRequest.Answer answer = request.awaitAnswer(ANSWER_TIMEOUT);
+            OperatorRequest.OperatorResponse answer = request.awaitResponse(RESPONSE_TIMEOUT);
             if (answer == null) {
-                throw new Failure(
+                throw new CommandException(
                         1,
                         "this node has not left yet and keeps trying; its log shows why. To cancel,"
                                 + " delete "
@@ -53,29 +53,31 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
             }
             if (!answer.done()) {
                 request.forget();
-                throw new Failure(1, "this node stays in the cluster: " + answer.words());
+                throw new CommandException(
+                        1, "this node stays in the cluster: " + answer.message());
             }
             out.accept("This node has left the cluster. Its data directory is kept. " + rejoin);
             if (unit != null) {
                 disable(unit);
             }
         } catch (IOException failure) {
-            throw new Failure(1, FileFailure.text(failure));
+            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw Failure.bare(1, "Aborted!");
+            throw CommandException.bare(1, "Aborted!");
         }
     }
 
     /// The systemd unit that runs the local agent; null if there is none.
-    private @Nullable String unit() throws IOException, Failure {
+    private @Nullable String unit() throws IOException, CommandException {
         if (agent == null || agent.tamada().node() == null) {
             return null;
         }
         ProcessHandle process =
-                SoleAgent.find(PostgresSettings.beside(agent.postgresql().dataDirectory()));
+                SingleAgentCheck.find(
+                        InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory()));
         if (process == null) {
-            throw new Failure(
+            throw new CommandException(
                     1,
                     "the agent of this node is not running. Start it, or run on another node: tamada"
                             + " leave "

@@ -1,16 +1,16 @@
 package io.tamada.cli.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.command.Operator;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.loop.AgentRestart;
 import io.tamada.core.port.ControlStore;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -22,20 +22,20 @@ final class LongerLease implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final StoreSettings store;
+    private final DcsSettings store;
     private final String scope;
     private final LeaseTiming usual;
     private final Map<String, Long> longer;
     private final ObjectNode before;
 
-    LongerLease(StoreSettings store, String scope) throws Failure {
+    LongerLease(DcsSettings store, String scope) throws CommandException {
         this.store = store;
         this.scope = scope;
         ClusterConfig config =
                 Objects.requireNonNullElse(
-                        StoreOptions.read(store, scope).view().config(), ClusterConfig.DEFAULTS);
-        usual = config.timing(ClusterConfig.MemberKinds.ONLY_TAMADAS);
-        before = Objects.requireNonNullElseGet(Body.parse(config.json()), Body::empty);
+                        DcsOptions.read(store, scope).view().config(), ClusterConfig.DEFAULTS);
+        usual = config.timing(ClusterConfig.MemberKinds.TAMADA_ONLY);
+        before = Objects.requireNonNullElseGet(JsonBody.parse(config.json()), JsonBody::empty);
         LeaseTiming wanted = AgentRestart.timing(usual);
         longer =
                 Map.of(
@@ -45,22 +45,22 @@ final class LongerLease implements AutoCloseable {
                         wanted.retryTimeout().toSeconds());
     }
 
-    void begin() throws Failure {
+    void begin() throws CommandException {
         change(config -> longer.forEach(config::put));
     }
 
     /// Whether the leader has moved to a long lease, by how much of its own is left.
-    boolean isInForce(double secondsLeft) {
+    boolean isEffective(double secondsLeft) {
         return secondsLeft > usual.ttl().plus(AgentRestart.AMPLE).toSeconds();
     }
 
     /// Puts back what nobody else has changed meanwhile.
     @Override
-    public synchronized void close() throws Failure {
+    public synchronized void close() throws CommandException {
         try {
-            change(config -> longer.forEach((key, value) -> putBack(config, key, value)));
-        } catch (Failure failure) {
-            throw new Failure(
+            change(config -> longer.forEach((key, value) -> restore(config, key, value)));
+        } catch (CommandException failure) {
+            throw new CommandException(
                     1,
                     "%s; the cluster keeps longer times until: tamada edit-config -s ttl=%d -s retry_timeout=%d"
                             .formatted(
@@ -70,7 +70,7 @@ final class LongerLease implements AutoCloseable {
         }
     }
 
-    private void putBack(ObjectNode config, String key, long ours) {
+    private void restore(ObjectNode config, String key, long ours) {
         if (config.path(key).asLong() != ours) {
             return;
         }
@@ -81,23 +81,26 @@ final class LongerLease implements AutoCloseable {
         }
     }
 
-    private void change(Consumer<ObjectNode> edit) throws Failure {
+    private void change(Consumer<ObjectNode> edit) throws CommandException {
 
-        ControlStore.StoredConfig stored = StoreOptions.read(store, scope).seen().config();
-        ObjectNode config = stored == null ? null : Body.parse(stored.json());
+        ControlStore.StoredConfig stored = DcsOptions.read(store, scope).seen().config();
+        ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
         if (stored == null || config == null) {
-            throw new Failure(1, "etcd has no configuration of " + scope);
+            throw new CommandException(1, "etcd has no configuration of " + scope);
         }
         edit.accept(config);
         var author =
                 new ConfigChange.Author(
-                        Operator.name(), "restart-agent", System.currentTimeMillis());
-        StoreOptions.require(
-                StoreOptions.ask(
+                        OperatorIdentity.name(), "restart-agent", System.currentTimeMillis());
+        DcsOptions.require(
+                DcsOptions.query(
                         store,
                         scope,
                         control ->
                                 control.replaceConfig(
-                                        Body.write(config), stored.revision(), author, TIMEOUT)));
+                                        JsonBody.write(config),
+                                        stored.revision(),
+                                        author,
+                                        TIMEOUT)));
     }
 }

@@ -2,13 +2,13 @@ package io.tamada.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.view.EtcdMembershipReader;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
@@ -17,9 +17,9 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.membership.RemovalCheck;
-import io.tamada.core.membership.RemovalCheck.Result;
+import io.tamada.core.membership.RemovalCheck.RemovalResult;
 import io.tamada.core.net.HostPort;
-import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.slot.SlotName;
 import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
@@ -44,32 +44,33 @@ final class MemberRemoval {
 
     private static final double POLL_INTERVAL_SECONDS = 0.5;
 
-    private final StoreSettings settings;
+    private final DcsSettings settings;
     private final String scope;
     private final MemberApi api;
     private final Consumer<String> out;
 
-    MemberRemoval(StoreSettings settings, Consumer<String> out) throws Failure {
+    MemberRemoval(DcsSettings settings, Consumer<String> out) throws CommandException {
         this.settings = settings;
-        this.scope = StoreOptions.scope(null, settings);
+        this.scope = DcsOptions.scope(null, settings);
         this.api = new MemberApi(settings, PROBE_TIMEOUT);
         this.out = out;
     }
 
-    void run(String typed) throws Failure {
+    void run(String typed) throws CommandException {
         ClusterView view = view();
         try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
-            Result result = check(typed, view, etcd);
-            if (result instanceof Result.LeaseNotExpired(MemberName name)) {
+            RemovalResult result = check(typed, view, etcd);
+            if (result instanceof RemovalResult.LeaseNotExpired(MemberName name)) {
                 result = check(typed, awaitExpiry(name, view), etcd);
             }
             switch (result) {
-                case Result.Allowed allowed -> remove(allowed, etcd);
-                case Result.AlreadyLeft _ -> out.accept(typed + " has already left the cluster.");
-                case Result.Refused(String reason) -> throw new Failure(1, reason);
-                case Result.LeaseNotExpired(MemberName name) -> throw stillRegistered(name);
-                case Result.Unknown(List<String> known) ->
-                        throw new Failure(
+                case RemovalResult.Allowed allowed -> remove(allowed, etcd);
+                case RemovalResult.AlreadyLeft _ ->
+                        out.accept(typed + " has already left the cluster.");
+                case RemovalResult.Refused(String reason) -> throw new CommandException(1, reason);
+                case RemovalResult.LeaseNotExpired(MemberName name) -> throw stillRegistered(name);
+                case RemovalResult.Unknown(List<String> known) ->
+                        throw new CommandException(
                                 ExitCodes.BAD_CONFIGURATION,
                                 "NAME: found '%s', expected a member of the cluster %s: %s"
                                         .formatted(typed, scope, String.join(", ", known)));
@@ -77,13 +78,13 @@ final class MemberRemoval {
         }
     }
 
-    private ClusterView view() throws Failure {
+    private ClusterView view() throws CommandException {
         try {
-            return StoreOptions.read(settings, scope).view();
-        } catch (Failure failure) {
+            return DcsOptions.read(settings, scope).view();
+        } catch (CommandException failure) {
             throw !failure.isOfStore
                     ? failure
-                    : new Failure(
+                    : new CommandException(
                             1,
                             failure.getMessage()
                                     + "\nA node can be removed only while a majority of the etcd"
@@ -92,12 +93,13 @@ final class MemberRemoval {
         }
     }
 
-    private Result check(String typed, ClusterView view, EtcdConnection etcd) throws Failure {
+    private RemovalResult check(String typed, ClusterView view, EtcdConnection etcd)
+            throws CommandException {
         List<String> remembered = new ArrayList<>(membersInEvents());
         LeaderHistory.read(settings, scope).forEach(term -> remembered.add(term.leader().value()));
         return RemovalCheck.check(
                 typed,
-                new RemovalCheck.Facts(
+                new RemovalCheck.RemovalFacts(
                         view,
                         membership(etcd),
                         remembered,
@@ -109,19 +111,19 @@ final class MemberRemoval {
     private Set<String> membersInEvents() {
         try {
             return ClusterEvents.read(settings).told().members().keySet();
-        } catch (Failure unreadable) {
+        } catch (CommandException unreadable) {
             return Set.of();
         }
     }
 
     /// The user of an external etcd may lack the right to list its members.
-    private EtcdMembership membership(EtcdConnection etcd) throws Failure {
+    private EtcdMembership membership(EtcdConnection etcd) throws CommandException {
         EtcdMembership read = EtcdMembershipReader.read(etcd, settings);
         if (read != null) {
             return read;
         }
         if (!List.of().equals(nodes(etcd))) {
-            throw new Failure(1, "etcd does not answer; nothing was changed. Try again.");
+            throw new CommandException(1, "etcd does not answer; nothing was changed. Try again.");
         }
         return new EtcdMembership(List.of(), Set.of(), List.of());
     }
@@ -145,7 +147,7 @@ final class MemberRemoval {
         return (tls ? "https://" : "http://") + address + "/patroni";
     }
 
-    private ClusterView awaitExpiry(MemberName name, ClusterView first) throws Failure {
+    private ClusterView awaitExpiry(MemberName name, ClusterView first) throws CommandException {
         Duration ttl = (first.config() == null ? ClusterConfig.DEFAULTS : first.config()).ttl();
         out.accept("%s does not answer. Waiting for its lease to expire.".formatted(name));
         long deadline = System.nanoTime() + ttl.plus(LEASE_MARGIN).toNanos();
@@ -156,35 +158,36 @@ final class MemberRemoval {
         return view;
     }
 
-    private static Failure stillRegistered(MemberName name) {
-        return new Failure(
+    private static CommandException stillRegistered(MemberName name) {
+        return new CommandException(
                 1,
                 ("%s still renews its lease in etcd, although its REST API cannot be reached from"
                                 + " here. Stop its service or power the machine off first.")
                         .formatted(name));
     }
 
-    private void remove(Result.Allowed removal, EtcdConnection etcd) throws Failure {
+    private void remove(RemovalResult.Allowed removal, EtcdConnection etcd)
+            throws CommandException {
         MemberName name = removal.name();
         EtcdDepartures departures = new EtcdDepartures(etcd.kv(), settings.namespace(), scope);
         switch (removal.replaced()
                 ? departures.removeReplaced(removal.nodes(), WRITE_TIMEOUT)
                 : departures.remove(name, removal.nodes(), WRITE_TIMEOUT)) {
-            case Reply.Done<Boolean>(Boolean done) -> {
+            case EtcdResult.Done<Boolean>(Boolean done) -> {
                 if (!done) {
                     throw stillRegistered(name);
                 }
             }
-            case Reply.Refused<Boolean>(String reason) ->
-                    throw new Failure(1, "etcd refused the change: " + reason);
-            case Reply.Unknown<Boolean>(String reason) ->
-                    throw new Failure(
+            case EtcdResult.Refused<Boolean>(String reason) ->
+                    throw new CommandException(1, "etcd refused the change: " + reason);
+            case EtcdResult.Unknown<Boolean>(String reason) ->
+                    throw new CommandException(
                             1, "etcd did not confirm the change; run the command again: " + reason);
         }
         long deadline = System.nanoTime() + REMOVAL_TIMEOUT.toNanos();
         while (!areRemoved(removal.nodes(), etcd)) {
             if (!pause(deadline)) {
-                throw new Failure(
+                throw new CommandException(
                         1,
                         ("the removal of %s is recorded, but has not finished yet. It continues in"
                                         + " the background; tamada membership shows what it waits"
@@ -196,7 +199,7 @@ final class MemberRemoval {
             out.accept(
                     "The former node %s has been removed. Its replacement stays.".formatted(name));
         } else {
-            out.accept(name + " has been removed from the cluster. " + slotOutcome(name));
+            out.accept(name + " has been removed from the cluster. " + slotResult(name));
         }
         new VoteSettling(settings, out).afterNodeChange();
     }
@@ -209,7 +212,7 @@ final class MemberRemoval {
                                 node -> removed.stream().anyMatch(r -> r.id().equals(node.id())));
     }
 
-    private String slotOutcome(MemberName name) throws Failure {
+    private String slotResult(MemberName name) throws CommandException {
         ClusterView view = view();
         Member leader = view.leaderMember();
         ClusterConfig config = view.config() == null ? ClusterConfig.DEFAULTS : view.config();
@@ -227,6 +230,6 @@ final class MemberRemoval {
     }
 
     private static boolean pause(long deadline) {
-        return System.nanoTime() - deadline < 0 && Watch.slept(POLL_INTERVAL_SECONDS);
+        return System.nanoTime() - deadline < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS);
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.cli.node;
 
-import io.tamada.command.StoreOptions;
+import io.tamada.command.DcsOptions;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
 import io.tamada.platform.os.FileFailure;
@@ -38,7 +38,7 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
                     "Do not prompt for confirmation, and skip two safety checks: recover even if the running voters could form a majority, or if another running voter has newer etcd data. To skip only the prompt, use --yes.")
     private boolean force;
 
-    @Mixin private StoreOptions options = new StoreOptions();
+    @Mixin private DcsOptions options = new DcsOptions();
 
     @Override
     public Integer call() throws InterruptedException, IOException {
@@ -57,15 +57,16 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
         OperatorRequest request = OperatorRequest.recoverEtcd(volume);
         try {
             request.forget();
-            request.ask(force);
-            OperatorRequest.Answer answer = request.awaitAnswer(OperatorRequest.RECOVERY_AWAITED);
+            request.submit(force);
+            OperatorRequest.OperatorResponse answer =
+                    request.awaitResponse(OperatorRequest.RECOVERY_AWAITED);
             request.forget();
             if (answer == null) {
                 System.err.println(
                         "no node runs on " + volume + ", or it is busy; its log says more");
                 return 1;
             }
-            (answer.done() ? System.out : System.err).println(answer.words());
+            (answer.done() ? System.out : System.err).println(answer.message());
             return answer.done() ? 0 : 1;
         } catch (IOException failure) {
             System.err.println(FileFailure.text(failure));

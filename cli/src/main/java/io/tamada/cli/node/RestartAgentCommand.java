@@ -1,16 +1,16 @@
 package io.tamada.cli.node;
 
-import io.tamada.agent.run.SoleAgent;
+import io.tamada.agent.run.SingleAgentCheck;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
 import io.tamada.command.Systemctl;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.Privileges;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description =
                 "Restart the agent of this machine, as after an upgrade. PostgreSQL runs on, and proxies keep their clients.",
         footer = {"", "Example: tamada restart-agent -c CONFIG.yml"})
-public final class RestartAgentCommand extends StoreCommand {
+public final class RestartAgentCommand extends DcsCommand {
 
     @Option(
             names = "--supervised",
@@ -34,32 +34,32 @@ public final class RestartAgentCommand extends StoreCommand {
     private boolean supervised;
 
     @Override
-    public void run(StoreOptions store) throws Failure {
+    public void run(DcsOptions store) throws CommandException {
         // The successor will read the same file: a mistake in it shows before anything has ended.
         AgentSettings settings = store.requireAgent();
-        StoreSettings cluster = store.settings();
+        DcsSettings cluster = store.settings();
         Path data = settings.postgresql().dataDirectory();
         try {
-            ProcessHandle agent = SoleAgent.find(PostgresSettings.beside(data));
+            ProcessHandle agent = SingleAgentCheck.find(InstanceSettings.stateDirectoryOf(data));
             if (agent == null) {
-                throw new Failure(1, "no agent runs on " + data);
+                throw new CommandException(1, "no agent runs on " + data);
             }
             if (!supervised && !comesBack(agent)) {
-                throw new Failure(
+                throw new CommandException(
                         1,
                         "nothing would start the agent (pid %d) again; expected a unit with Restart=always, or --supervised"
                                 .formatted(agent.pid()));
             }
             // The kernel lets only processes of one user share a port.
             if (Privileges.dropFor(data) instanceof Privileges.Refused(String why)) {
-                throw new Failure(ExitCodes.BAD_CONFIGURATION, why);
+                throw new CommandException(ExitCodes.BAD_CONFIGURATION, why);
             }
             Duration away = new AgentSwap(settings, cluster, agent).run();
             print(
                     "%s has a new agent after %d ms; PostgreSQL has run on%n"
                             .formatted(settings.name(), away.toMillis()));
         } catch (IOException failure) {
-            throw new Failure(1, FileFailure.text(failure));
+            throw new CommandException(1, FileFailure.text(failure));
         }
     }
 

@@ -2,8 +2,8 @@ package io.tamada.cli.node;
 
 import io.tamada.cli.view.EtcdMembershipReader;
 import io.tamada.cli.view.EtcdVotes;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdMembership;
@@ -23,11 +23,11 @@ public final class VoteSettling {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final double POLL_INTERVAL_SECONDS = 0.5;
 
-    private final StoreSettings settings;
+    private final DcsSettings settings;
     private final Consumer<String> out;
 
     /// @param out receives complete lines, without a line break.
-    public VoteSettling(StoreSettings settings, Consumer<String> out) {
+    public VoteSettling(DcsSettings settings, Consumer<String> out) {
         this.settings = settings;
         this.out = out;
     }
@@ -66,7 +66,8 @@ public final class VoteSettling {
                 return etcd;
             }
             while (etcd == null || !etcd.isSettled(leader(connection))) {
-                if (System.nanoTime() - deadline > 0 || !Watch.slept(POLL_INTERVAL_SECONDS)) {
+                if (System.nanoTime() - deadline > 0
+                        || !WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
                     out.accept("The etcd votes are still changing; see: tamada membership");
                     break;
                 }
@@ -82,7 +83,7 @@ public final class VoteSettling {
         var store =
                 new PatroniControlStore(
                         connection.kv(), settings.namespace(), String.valueOf(settings.scope()));
-        return store.read(READ_TIMEOUT) instanceof ControlStore.Sight.Seen seen
+        return store.read(READ_TIMEOUT) instanceof ControlStore.ClusterReadResult.Seen seen
                         && seen.view().leader() != null
                 ? seen.view().leader().name()
                 : null;

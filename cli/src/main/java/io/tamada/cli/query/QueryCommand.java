@@ -1,12 +1,12 @@
 package io.tamada.cli.query;
 
-import io.tamada.command.Format;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberRows;
 import io.tamada.command.OperatorCommand;
+import io.tamada.command.OutputFormat;
 import io.tamada.command.RoleChoice;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.MemberQuery;
@@ -67,10 +67,10 @@ public final class QueryCommand extends OperatorCommand {
     @Option(
             names = {"--format"},
             defaultValue = "tsv",
-            converter = Format.Converter.class,
-            completionCandidates = Format.Words.class,
+            converter = OutputFormat.FormatConverter.class,
+            completionCandidates = OutputFormat.FormatCandidates.class,
             description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private Format format = Format.TSV;
+    private OutputFormat format = OutputFormat.TSV;
 
     @Option(
             names = {"--delimiter"},
@@ -81,8 +81,8 @@ public final class QueryCommand extends OperatorCommand {
 
     @Option(
             names = {"-r", "--role"},
-            converter = RoleChoice.Converter.class,
-            completionCandidates = RoleChoice.Words.class,
+            converter = RoleChoice.RoleConverter.class,
+            completionCandidates = RoleChoice.RoleCandidates.class,
             description = "Any member with this role: ${COMPLETION-CANDIDATES}.")
     private @Nullable RoleChoice role;
 
@@ -109,45 +109,46 @@ public final class QueryCommand extends OperatorCommand {
             description = "Default: $PGDATABASE, then the name of the user.")
     private @Nullable String database;
 
-    @Mixin private Watch watch = new Watch();
+    @Mixin private WatchOptions watch = new WatchOptions();
 
     @Override
-    public StoreOptions place() {
-        return StoreOptions.of(configFile, dcs);
+    public DcsOptions place() {
+        return DcsOptions.of(configFile, dcs);
     }
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         String sql = sql();
-        MemberQuery.Login login =
-                MemberQuery.Login.of(
+        MemberQuery.QueryLogin login =
+                MemberQuery.QueryLogin.of(
                         user,
                         asksPassword ? dialogue().secret("Password") : null,
                         database,
                         System.getenv());
-        StoreSettings settings = store.settings();
-        String name = StoreOptions.scope(scope, settings);
+        DcsSettings settings = store.settings();
+        String name = DcsOptions.scope(scope, settings);
         do {
-            Member asked = RoleChoice.pick(StoreOptions.read(settings, name).view(), role, member);
+            Member asked = RoleChoice.pick(DcsOptions.read(settings, name).view(), role, member);
             show(asked, login, sql);
         } while (watch.again());
     }
 
-    private String sql() throws StoreOptions.Failure {
+    private String sql() throws DcsOptions.CommandException {
         if (file != null && command != null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "--file and --command are mutually exclusive options");
         }
         if (command != null) {
             return command;
         }
         if (file == null) {
-            throw new StoreOptions.Failure(1, "You need to specify either --command or --file");
+            throw new DcsOptions.CommandException(
+                    1, "You need to specify either --command or --file");
         }
         return text(file, "a file with SQL");
     }
 
-    private void show(@Nullable Member asked, MemberQuery.Login login, String sql) {
+    private void show(@Nullable Member asked, MemberQuery.QueryLogin login, String sql) {
         HostPort address =
                 asked == null ? null : HostPort.ofUrl(asked.connUrl(), MemberRows.POSTGRES_PORT);
         if (address == null) {
@@ -155,14 +156,14 @@ public final class QueryCommand extends OperatorCommand {
             return;
         }
         Boolean inRecovery = role == null ? null : role.inRecovery();
-        switch (MemberQuery.ask(address.host(), address.port(), login, inRecovery, sql)) {
-            case MemberQuery.Answer.Rows rows -> {
+        switch (MemberQuery.query(address.host(), address.port(), login, inRecovery, sql)) {
+            case MemberQuery.QueryResult.Rows rows -> {
                 if (!rows.columns().isEmpty()) {
                     print(QueryText.of(rows, format, delimiter));
                 }
             }
-            case MemberQuery.Answer.OtherRole _ -> fail(nobody());
-            case MemberQuery.Answer.Failed(String state, String message) -> {
+            case MemberQuery.QueryResult.OtherRole _ -> fail(nobody());
+            case MemberQuery.QueryResult.Failed(String state, String message) -> {
                 fail("ERROR, SQLSTATE: " + (state == null ? message : state));
                 if (state != null) {
                     warn(message);
@@ -177,7 +178,7 @@ public final class QueryCommand extends OperatorCommand {
         }
         return role == null
                 ? "No connection is available"
-                : "No connection to role " + role.word() + " is available";
+                : "No connection to role " + role.label() + " is available";
     }
 
     /// A line with the time, and the exit code stays 0: patronictl's way.
@@ -185,7 +186,7 @@ public final class QueryCommand extends OperatorCommand {
         List<Object> row =
                 List.of(LocalDateTime.now(ZoneId.systemDefault()).format(STAMP), message);
         print(
-                format == Format.TSV
+                format == OutputFormat.TSV
                         ? row.getFirst() + delimiter + message + "\n"
                         : format.write(
                                 "",

@@ -1,7 +1,7 @@
 package io.tamada.cli.query;
 
-import io.tamada.command.Format;
-import io.tamada.postgres.MemberQuery.Answer.Rows;
+import io.tamada.command.OutputFormat;
+import io.tamada.postgres.MemberQuery.QueryResult.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,8 +12,8 @@ final class QueryText {
 
     private QueryText() {}
 
-    static String of(Rows answer, Format format, String delimiter) {
-        if (format == Format.TSV) {
+    static String of(Rows answer, OutputFormat format, String delimiter) {
+        if (format == OutputFormat.TSV) {
             StringBuilder text =
                     new StringBuilder(String.join(delimiter, answer.columns())).append('\n');
             for (List<Object> row : words(answer)) {

@@ -20,7 +20,7 @@ final class Redaction {
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     /// Masking a shorter text would hit ordinary words and numbers.
-    private static final int SHORTEST_MASKED = 6;
+    private static final int MIN_MASKED = 6;
 
     /// PostgreSQL replaces `%p`, `%f` and `%r` before it logs a command.
     private static final Pattern PLACEHOLDER = Pattern.compile("%[pfr]");
@@ -40,7 +40,7 @@ final class Redaction {
     /// A configuration in YAML or JSON, as JSON without comments.
     String configuration(String yaml) {
         if (!(YamlDocument.parse(yaml, "the file")
-                instanceof YamlDocument.Result.Read(Map<?, ?> value))) {
+                instanceof YamlDocument.YamlResult.Read(Map<?, ?> value))) {
             return "The configuration is not valid YAML.\n";
         }
         return ExportFilter.configuration(JSON.valueToTree(value), this::remember).toPrettyString();
@@ -52,7 +52,7 @@ final class Redaction {
     }
 
     private void mask(String text) {
-        if (text.length() >= SHORTEST_MASKED && !ORDINARY_WORD.matcher(text).matches()) {
+        if (text.length() >= MIN_MASKED && !ORDINARY_WORD.matcher(text).matches()) {
             masked.add(text);
         }
     }

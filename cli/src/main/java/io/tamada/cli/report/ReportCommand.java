@@ -2,14 +2,14 @@ package io.tamada.cli.report;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.run.Version;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
-import io.tamada.command.MembersAlone;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.MembersWithoutDcs;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.TextFile;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.ControlStore;
@@ -19,8 +19,8 @@ import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.journal.Journal;
 import io.tamada.features.observability.journal.JournalFile;
 import io.tamada.platform.os.FileFailure;
-import io.tamada.postgres.server.Inspection;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.server.ServerInspection;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
             "Example: tamada -c CONFIG.yml report",
             "Example: tamada -c CONFIG.yml report --failover"
         })
-public final class ReportCommand extends StoreCommand {
+public final class ReportCommand extends DcsCommand {
 
     @Option(
             names = "--failover",
@@ -65,20 +65,20 @@ public final class ReportCommand extends StoreCommand {
     private final Map<String, String> files = new TreeMap<>();
     private final Redaction redaction = new Redaction();
 
-    private interface Source {
-        String read() throws Failure, IOException;
+    private interface ReportSource {
+        String read() throws CommandException, IOException;
     }
 
     @Override
-    public void run(StoreOptions store) throws Failure {
-        StoreSettings settings = store.settings();
-        String scope = StoreOptions.scope(null, settings);
+    public void run(DcsOptions store) throws CommandException {
+        DcsSettings settings = store.settings();
+        String scope = DcsOptions.scope(null, settings);
         if (failover) {
-            String story = FailoverStory.of(scope, ClusterEvents.read(settings));
-            if (story == null) {
-                throw new Failure(1, "no failover is among the last events of " + scope);
+            String summary = FailoverReport.of(scope, ClusterEvents.read(settings));
+            if (summary == null) {
+                throw new CommandException(1, "no failover is among the last events of " + scope);
             }
-            print(ExportFilter.text(story));
+            print(ExportFilter.text(summary));
             return;
         }
         ofThisNode(store);
@@ -99,7 +99,7 @@ public final class ReportCommand extends StoreCommand {
                         .formatted(file));
     }
 
-    private void ofThisNode(StoreOptions store) {
+    private void ofThisNode(DcsOptions store) {
         add(
                 "versions.txt",
                 () ->
@@ -119,15 +119,16 @@ public final class ReportCommand extends StoreCommand {
             add(
                     "journal.json",
                     () ->
-                            JournalFile.latest(PostgresSettings.beside(data), Journal.SHOWN)
+                            JournalFile.latest(
+                                            InstanceSettings.stateDirectoryOf(data), Journal.SHOWN)
                                     .toString());
-            add("server.log", () -> String.join("\n", Inspection.lastLines(data)));
+            add("server.log", () -> String.join("\n", ServerInspection.lastLines(data)));
         }
     }
 
-    private List<Member> members(StoreOptions store, String scope) {
+    private List<Member> members(DcsOptions store, String scope) {
         try {
-            StoreOptions.Cluster cluster = StoreOptions.read(store.settings(), scope);
+            DcsOptions.Cluster cluster = DcsOptions.read(store.settings(), scope);
             ControlStore.StoredConfig config = cluster.seen().config();
             add(
                     "dynamic-configuration.json",
@@ -140,16 +141,16 @@ public final class ReportCommand extends StoreCommand {
                                     .toList()
                                     .toString());
             return cluster.view().members();
-        } catch (Failure failure) {
+        } catch (CommandException failure) {
             add("etcd.txt", () -> String.valueOf(failure.getMessage()));
-            return Objects.requireNonNullElse(MembersAlone.of(store), List.of());
+            return Objects.requireNonNullElse(MembersWithoutDcs.of(store), List.of());
         }
     }
 
     private void ofMember(MemberApi api, Member member) {
         String folder =
                 "member-" + URLEncoder.encode(member.name().value(), StandardCharsets.UTF_8) + "/";
-        MemberApi.Answer status = api.get(member, "/patroni");
+        MemberApi.MemberApiResponse status = api.get(member, "/patroni");
         add(folder + "status.json", status::text);
         if (status.status() == 0) {
             return;
@@ -164,7 +165,7 @@ public final class ReportCommand extends StoreCommand {
                         "metrics.txt",
                         "/metrics")
                 .forEach((name, path) -> add(folder + name, () -> api.get(member, path).text()));
-        MemberApi.Answer inside = api.send(member, "POST", "/ui/inspect", "{}");
+        MemberApi.MemberApiResponse inside = api.send(member, "POST", "/ui/inspect", "{}");
         ObjectNode logs = inside.json();
         add(
                 folder + "logs.json",
@@ -174,15 +175,15 @@ public final class ReportCommand extends StoreCommand {
                                 : logs.retain("agent_log", "server_log").toString());
     }
 
-    private void add(String name, Source source) {
+    private void add(String name, ReportSource source) {
         try {
             files.put(name, source.read());
-        } catch (Failure | IOException failure) {
+        } catch (CommandException | IOException failure) {
             files.put(name, "It cannot be read: " + failure.getMessage());
         }
     }
 
-    private void write(Path file) throws Failure {
+    private void write(Path file) throws CommandException {
         try (var zip =
                 new ZipOutputStream(
                         Files.newOutputStream(
@@ -195,7 +196,7 @@ public final class ReportCommand extends StoreCommand {
                 zip.write(redaction.file(one.getValue()).getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException failure) {
-            throw new Failure(
+            throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "--output: " + FileFailure.text(failure) + "; expected a new file");
         }

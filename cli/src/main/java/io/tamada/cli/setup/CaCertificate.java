@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.config.Secret;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;
@@ -33,7 +33,7 @@ record CaCertificate(Path directory, NodeCertificates files) implements AutoClos
     }
 
     String pem() throws IOException {
-        return Files.readString(files.authority());
+        return Files.readString(files.caCertificate());
     }
 
     /// Returns the path of the copy that every user can read. The node's own directory is private,
@@ -44,7 +44,7 @@ record CaCertificate(Path directory, NodeCertificates files) implements AutoClos
     }
 
     /// Writes a certificate file that every user can read, whatever the umask is.
-    static void publish(Path file, String pem) throws Failure, IOException {
+    static void publish(Path file, String pem) throws CommandException, IOException {
         NodeFile.write(file, pem, null);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     }

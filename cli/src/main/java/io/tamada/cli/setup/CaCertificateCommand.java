@@ -1,9 +1,9 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.Dialogue;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.Secret;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "ca-certificate",
         description = "Print the CA certificate that clients need for sslmode=verify-full.",
         footer = {"", "Example: tamada ca-certificate"})
-public final class CaCertificateCommand extends StoreCommand {
+public final class CaCertificateCommand extends DcsCommand {
 
     private static final String NEW_SECRET_VARIABLE = "TAMADA_NEW_SECRET";
 
@@ -40,8 +40,8 @@ public final class CaCertificateCommand extends StoreCommand {
     private boolean publish;
 
     @Override
-    public void run(StoreOptions store) throws Failure {
-        Path file = Objects.requireNonNullElse(store.place(), StoreOptions.MACHINES_FILE);
+    public void run(DcsOptions store) throws CommandException {
+        Path file = Objects.requireNonNullElse(store.place(), DcsOptions.MACHINES_FILE);
         Path copy = CaCertificate.publicCopy(PathCheck.absolute(file));
         try {
             if (!Files.isReadable(file)) {
@@ -53,17 +53,17 @@ public final class CaCertificateCommand extends StoreCommand {
                 print(certificates(file, store.requireAgent()));
             }
         } catch (IOException failure) {
-            throw new Failure(1, FileFailure.text(failure));
+            throw new CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
-            throw Failure.bare(1, "Aborted!");
+            throw CommandException.bare(1, "Aborted!");
         }
     }
 
     /// Serves users who may not read the configuration file, which contains the secret.
-    private String publicCopy(Path file, Path copy) throws Failure, IOException {
+    private String publicCopy(Path file, Path copy) throws CommandException, IOException {
         if (publish || newSecret || !Files.isReadable(copy)) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     file.toString(),
                     "no readable file",
                     "the configuration file of a node; run this command on a node as root. After"
@@ -73,21 +73,23 @@ public final class CaCertificateCommand extends StoreCommand {
     }
 
     private String certificates(Path file, AgentSettings settings)
-            throws Failure, IOException, InterruptedException {
+            throws CommandException, IOException, InterruptedException {
         TamadaSettings.Node node = settings.tamada().node();
         if (node == null) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     file.toString(),
                     "no tamada.node section",
                     "the file of a node whose certificates Tamada issues; for other members, ask"
                             + " whoever issued the certificate in ssl_cert_file");
         }
-        Path inUse = NodeDirectory.of(settings.postgresql().dataDirectory()).authority();
+        Path inUse = NodeDirectory.of(settings.postgresql().dataDirectory()).caCertificate();
         String current =
                 Files.isReadable(inUse)
                         ? Files.readString(inUse)
                         : derived(node.secret(), settings.scope());
-        return newSecret ? current + derived(askSecret(node.secret()), settings.scope()) : current;
+        return newSecret
+                ? current + derived(promptForSecret(node.secret()), settings.scope())
+                : current;
     }
 
     private static String derived(Secret secret, String cluster)
@@ -97,16 +99,16 @@ public final class CaCertificateCommand extends StoreCommand {
         }
     }
 
-    private Secret askSecret(Secret current) throws Failure {
+    private Secret promptForSecret(Secret current) throws CommandException {
         String given = System.getenv().getOrDefault(NEW_SECRET_VARIABLE, "");
-        if (given.isEmpty() && Dialogue.isTerminal()) {
+        if (given.isEmpty() && Prompter.isTerminal()) {
             given = dialogue().secret("New secret of the cluster");
         }
         Secret secret =
-                Questions.checkedSecret(
+                SetupPrompts.checkedSecret(
                         NEW_SECRET_VARIABLE, given, "the output of `openssl rand -hex 24`");
         if (secret.equals(current)) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     NEW_SECRET_VARIABLE,
                     "the secret that is in the configuration file",
                     "the secret that is to replace it");

@@ -34,7 +34,7 @@ record ClosingText(
                                 ShellWord.of(ca())));
         lines.add("");
         lines.addAll(connecting());
-        if (plan.synchronous() == NewCluster.Synchronous.OFF) {
+        if (plan.synchronous() == NewCluster.SyncPreset.OFF) {
             lines.add("");
             lines.add(
                     "Replication is asynchronous, so a failover can lose the most recent commits.");
@@ -67,7 +67,8 @@ record ClosingText(
         lines.add(
                 "Create a role and a database for your application. The superuser's password is in %s."
                         .formatted(service.file()));
-        lines.add("  psql " + ShellWord.of(url(Account.SUPERUSER.user(settings), "postgres")));
+        lines.add(
+                "  psql " + ShellWord.of(url(ClusterAccount.SUPERUSER.user(settings), "postgres")));
         lines.add("    CREATE ROLE app LOGIN;");
         lines.add("    \\password app");
         lines.add("    CREATE DATABASE app OWNER app;");

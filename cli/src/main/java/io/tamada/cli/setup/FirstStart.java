@@ -1,13 +1,13 @@
 package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.agent.guard.GuardProgram;
+import io.tamada.agent.guard.GuardBinary;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.MemberApi;
 import io.tamada.command.ShellWord;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
 import io.tamada.command.Systemctl;
-import io.tamada.command.Watch;
+import io.tamada.command.WatchOptions;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.member.Member;
 import io.tamada.platform.process.ShortCommand;
@@ -28,23 +28,23 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
     /// The copy of a large database reports progress all the time, so it can take longer.
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(90);
 
-    private static final double LOOK_AGAIN_SECONDS = 0.25;
+    private static final double POLL_INTERVAL_SECONDS = 0.25;
 
-    void run() throws Failure, IOException {
+    void run() throws CommandException, IOException {
         long began = System.nanoTime();
         String log = start();
-        StoreOptions file = StoreOptions.of(service.file(), null);
+        DcsOptions file = DcsOptions.of(service.file(), null);
         Member self = MemberApi.of(file.requireAgent());
         MemberApi api = null;
         StartSteps steps = new StartSteps(self.name().value(), out);
         long news = began;
         while (System.nanoTime() - news < PROGRESS_TIMEOUT.toNanos()
-                && Watch.slept(LOOK_AGAIN_SECONDS)) {
+                && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
             if (api == null) {
                 api = Files.exists(plan.certificate()) ? new MemberApi(file.settings()) : null;
                 continue;
             }
-            if (api.get(self, plan.isFirst() ? "/primary" : "/readiness").isGood()) {
+            if (api.get(self, plan.isFirst() ? "/primary" : "/readiness").isSuccess()) {
                 out.accept(
                         "%s %s after %d s."
                                 .formatted(
@@ -58,7 +58,7 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
                 news = System.nanoTime();
             }
         }
-        throw new Failure(
+        throw new CommandException(
                 1,
                 "the node is not ready yet and keeps trying; see its log for the reason: " + log);
     }
@@ -71,7 +71,7 @@ record FirstStart(NodeService service, NodePlan plan, Consumer<String> out) {
             out.accept("Started the unit " + unit + ".");
             return "journalctl -u " + unit;
         }
-        Path guard = GuardProgram.ofThisInstallation().file();
+        Path guard = GuardBinary.ofThisInstallation().file();
         if (guard == null) {
             throw new IOException(
                     "this installation has no libexec; start the node by: " + service.start());

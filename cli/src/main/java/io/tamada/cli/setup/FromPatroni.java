@@ -1,12 +1,12 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreOptions;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
-import io.tamada.config.StoreSettings;
-import io.tamada.core.fencing.FencingStatus.Mode;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
 import io.tamada.core.member.Member;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Takes a node over from Patroni: its file as it is, and the order in which to swap the services.
 final class FromPatroni {
 
-    private static final String USUAL_USER = "postgres";
+    private static final String DEFAULT_USER = "postgres";
 
     private final Consumer<String> out;
     private final Consumer<String> warnings;
@@ -36,22 +36,22 @@ final class FromPatroni {
         this.warnings = warnings;
     }
 
-    void run(Path source, NodeService service, boolean force) throws StoreOptions.Failure {
+    void run(Path source, NodeService service, boolean force) throws DcsOptions.CommandException {
         try {
             take(source, service, force);
         } catch (IOException failure) {
-            throw new StoreOptions.Failure(1, FileFailure.text(failure));
+            throw new DcsOptions.CommandException(1, FileFailure.text(failure));
         }
     }
 
     private void take(Path source, NodeService service, boolean force)
-            throws IOException, StoreOptions.Failure {
+            throws IOException, DcsOptions.CommandException {
         if (Files.isDirectory(source)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     source + ": found a directory, expected Patroni's YAML file");
         }
-        PatroniService.Machine machine = PatroniService.Machine.local();
+        PatroniService.HostServices machine = PatroniService.HostServices.local();
         List<UnixUser> users = possibleUsers(source, machine);
         PatroniService patroni =
                 PatroniService.of(
@@ -82,12 +82,12 @@ final class FromPatroni {
                         settings.postgresql().dataDirectory(),
                         settings.postgresql().configDirectory()),
                 out);
-        showOrder(source, variables, settings, patroni.unit(), service);
+        showSwapSequence(source, variables, settings, patroni.unit(), service);
     }
 
     /// The users that Patroni can run as: the owners of the data and of the file, and the usual
     /// ones.
-    private static List<UnixUser> possibleUsers(Path source, PatroniService.Machine machine)
+    private static List<UnixUser> possibleUsers(Path source, PatroniService.HostServices machine)
             throws IOException {
         List<Path> owned = new ArrayList<>(List.of(source, Path.of("/proc/self/stat")));
         if (SettingsReader.read(source, PatroniService.configured(source, machine).variables())
@@ -96,7 +96,7 @@ final class FromPatroni {
         }
         List<@Nullable UnixUser> users = new ArrayList<>();
         users.add(UnixUser.byId(0));
-        users.add(UnixUser.byName(USUAL_USER));
+        users.add(UnixUser.byName(DEFAULT_USER));
         for (Path path : owned) {
             if (Files.exists(path)) {
                 users.add(UnixUser.byId((Integer) Files.getAttribute(path, "unix:uid")));
@@ -106,13 +106,13 @@ final class FromPatroni {
     }
 
     private AgentSettings settings(Path source, SortedMap<String, String> variables)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         SettingsResult result = SettingsReader.read(source, variables);
         result.warnings().forEach(warnings);
         return switch (result) {
             case SettingsResult.Loaded(var loaded, var _) -> loaded;
             case SettingsResult.Refused(var errors, var _) ->
-                    throw StoreOptions.Failure.bare(
+                    throw DcsOptions.CommandException.bare(
                             ExitCodes.BAD_CONFIGURATION, String.join("\n", errors));
         };
     }
@@ -124,11 +124,11 @@ final class FromPatroni {
             boolean force,
             AgentSettings settings,
             SortedMap<String, String> variables)
-            throws IOException, StoreOptions.Failure {
+            throws IOException, DcsOptions.CommandException {
         Path file = service.file();
         byte[] content = Files.readAllBytes(source);
         if (Files.isDirectory(file)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     file + ": found a directory, expected the name of a file to write");
         }
@@ -175,12 +175,12 @@ final class FromPatroni {
         Path device = Path.of(settings.watchdog().device());
         // Patroni's unit may have prepared the device, and will not do so after the next boot.
         boolean isInUse =
-                settings.watchdog().mode() != Mode.OFF
+                settings.watchdog().mode() != FencingMode.OFF
                         && user != null
                         && Files.exists(device)
                         && Files.getAttribute(device, "unix:uid").equals(user.uid());
-        if (settings.watchdog().mode() == Mode.REQUIRED || isInUse) {
-            text.append(watchdogSettings(user == null ? USUAL_USER : user.name(), device));
+        if (settings.watchdog().mode() == FencingMode.REQUIRED || isInUse) {
+            text.append(watchdogSettings(user == null ? DEFAULT_USER : user.name(), device));
         }
         return text.toString();
     }
@@ -191,18 +191,18 @@ final class FromPatroni {
                 .formatted(user, UnitSafeguards.quoted(device));
     }
 
-    private void showOrder(
+    private void showSwapSequence(
             Path source,
             SortedMap<String, String> variables,
             AgentSettings settings,
             @Nullable String unit,
             NodeService service)
-            throws StoreOptions.Failure {
-        if (!(StoreSettings.read(source, null, variables)
-                instanceof StoreSettings.Result.Loaded(var store))) {
+            throws DcsOptions.CommandException {
+        if (!(DcsSettings.read(source, null, variables)
+                instanceof DcsSettings.DcsSettingsResult.Loaded(var store))) {
             throw new IllegalStateException("an agent's file names its store");
         }
-        StoreOptions.Cluster cluster = StoreOptions.read(store, settings.scope());
+        DcsOptions.Cluster cluster = DcsOptions.read(store, settings.scope());
         for (Member member : cluster.view().members()) {
             if (!member.isTamada() && member.version().matches("[0-2]\\..*")) {
                 warnings.accept(

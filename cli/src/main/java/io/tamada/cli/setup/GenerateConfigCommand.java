@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
-import io.tamada.cli.query.ConnectionWords;
+import io.tamada.cli.query.ConnectionString;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.OperatorCommand;
-import io.tamada.command.StoreOptions;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.config.YamlDocument;
@@ -61,12 +61,12 @@ public final class GenerateConfigCommand extends OperatorCommand {
     private final SecureRandom random = new SecureRandom();
 
     @Override
-    public StoreOptions place() {
-        return StoreOptions.of(null, null);
+    public DcsOptions place() {
+        return DcsOptions.of(null, null);
     }
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (file != null) {
             NodeFile.refuseToReplace(file, force);
         }
@@ -88,22 +88,22 @@ public final class GenerateConfigCommand extends OperatorCommand {
         SettingsResult result = SettingsReader.read(file, Map.of());
         result.warnings().forEach(this::warn);
         if (result instanceof SettingsResult.Refused(var errors, var _)) {
-            throw new StoreOptions.Failure(1, String.join("\n", errors));
+            throw new DcsOptions.CommandException(1, String.join("\n", errors));
         }
     }
 
-    private Map<String, Object> ofServer(List<String> notes) throws StoreOptions.Failure {
-        Map<String, String> words = new HashMap<>(ConnectionWords.of(dsn, System.getenv()));
+    private Map<String, Object> ofServer(List<String> notes) throws DcsOptions.CommandException {
+        Map<String, String> words = new HashMap<>(ConnectionString.of(dsn, System.getenv()));
         words.putIfAbsent("user", System.getProperty("user.name", "postgres"));
         if (!words.containsKey("password")) {
             words.put("password", dialogue().secret("Please enter the user password"));
         }
-        RunningServer.Answer answer = RunningServer.look(words);
+        RunningServer.InspectionResult answer = RunningServer.inspect(words);
         return switch (answer) {
-            case RunningServer.Answer.Failed(String reason) ->
-                    throw new StoreOptions.Failure(
+            case RunningServer.InspectionResult.Failed(String reason) ->
+                    throw new DcsOptions.CommandException(
                             1, "Failed to establish PostgreSQL connection: " + reason);
-            case RunningServer.Facts facts -> {
+            case RunningServer.ServerFacts facts -> {
                 notes.add(
                         facts.replicationRole() == null
                                 ? "To do: no role may replicate. Create replicator with the password"

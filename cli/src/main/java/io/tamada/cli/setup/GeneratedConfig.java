@@ -109,7 +109,7 @@ final class GeneratedConfig {
     ///
     /// @param superuser how it was asked: user, password, and the words of TLS.
     static Map<String, Object> of(
-            RunningServer.Facts facts,
+            RunningServer.ServerFacts facts,
             Map<String, String> superuser,
             String name,
             String address,

@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.config.AgentSettings;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
                 "Print the command that adds another machine to this node's cluster. The output"
                         + " contains the cluster secret and the current passwords.",
         footer = {"", "Example: tamada join-command"})
-public final class JoinCommand extends StoreCommand {
+public final class JoinCommand extends DcsCommand {
 
     @Option(
             names = "--ask-passwords",
@@ -24,17 +24,17 @@ public final class JoinCommand extends StoreCommand {
     private boolean askPasswords;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         Path file = store.place();
         if (file == null) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--config-file",
                     "no readable configuration file",
                     "the file of a node; run this command on a node, as root or as the owner of the data");
         }
         AgentSettings settings = store.requireAgent();
         if (settings.tamada().node() == null || settings.rest().tls() == null) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     file.toString(),
                     "no tamada.node section or no restapi.certfile",
                     "a file that `tamada setup` has written for a new cluster or with --join; to add"

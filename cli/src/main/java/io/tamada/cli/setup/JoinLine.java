@@ -4,7 +4,7 @@ import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.Etcd3Settings;
 import io.tamada.config.NewCluster;
-import io.tamada.config.PoolerSettings;
+import io.tamada.config.NodePoolerSettings;
 import io.tamada.config.Secret;
 import io.tamada.config.TamadaSettings;
 import io.tamada.core.cluster.ClusterConfig;
@@ -59,11 +59,13 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
     }
 
     private boolean isTakenOver() {
-        return Account.SUPERUSER.user(settings).equals(Account.SUPERUSER.defaultUser(true));
+        return ClusterAccount.SUPERUSER
+                .user(settings)
+                .equals(ClusterAccount.SUPERUSER.defaultUser(true));
     }
 
     /// Returns null if the new node derives the password from the secret.
-    private @Nullable Secret chosenPassword(Account account) {
+    private @Nullable Secret chosenPassword(ClusterAccount account) {
         Secret password = account.password(settings);
         return account.derivedPassword(node().secret()).equals(password) ? null : password;
     }
@@ -72,7 +74,7 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
     private List<String> variables() {
         List<String> words = new ArrayList<>();
         assign(words, SetupOptions.SECRET_VARIABLE, node().secret().reveal());
-        for (Account account : Account.values()) {
+        for (ClusterAccount account : ClusterAccount.values()) {
             if (!account.user(settings).equals(account.defaultUser(isTakenOver()))) {
                 assign(words, account.userVariable(), account.user(settings));
             }
@@ -83,7 +85,7 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
         }
         if (!node().runsEtcd()) {
             Etcd3Settings etcd = settings.etcd3();
-            if (etcd.protocol() == Etcd3Settings.Protocol.HTTPS) {
+            if (etcd.protocol() == Etcd3Settings.UrlScheme.HTTPS) {
                 assign(words, "PATRONI_ETCD3_PROTOCOL", "https");
             }
             assign(words, "PATRONI_ETCD3_CACERT", etcd.cacert());
@@ -116,25 +118,21 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
             words.add("--etcd " + ShellWord.of(String.join(",", hosts)));
         }
         int port = settings.postgresql().connectAddress().port();
-        unusual(words, "--port", port, SetupOptions.USUAL_PORT);
-        unusual(words, "--api-port", api.port(), SetupOptions.USUAL_API_PORT);
-        unusual(words, "--etcd-port", node().etcdClientPort(), SetupOptions.USUAL_ETCD_PORT);
+        unusual(words, "--port", port, SetupOptions.DEFAULT_PORT);
+        unusual(words, "--api-port", api.port(), SetupOptions.DEFAULT_API_PORT);
+        unusual(words, "--etcd-port", node().etcdClientPort(), SetupOptions.DEFAULT_ETCD_PORT);
         unusual(
                 words,
                 "--pooler-port",
                 settings.tamada().pooler().port(),
-                PoolerSettings.USUAL_PORT);
+                NodePoolerSettings.DEFAULT_PORT);
         ClusterConfig config = LastKnownConfig.of(settings);
         if (!config.json().equals("{}")) {
-            int ttl =
-                    Math.clamp(
-                            config.ttl().toSeconds(),
-                            NewCluster.SHORTEST_TTL,
-                            NewCluster.LONGEST_TTL);
-            unusual(words, "--ttl", ttl, NewCluster.USUAL_TTL);
+            int ttl = Math.clamp(config.ttl().toSeconds(), NewCluster.MIN_TTL, NewCluster.MAX_TTL);
+            unusual(words, "--ttl", ttl, NewCluster.DEFAULT_TTL);
         }
-        NewCluster.Synchronous synchronous = NodePlan.synchronousOf(config);
-        if (synchronous != NewCluster.Synchronous.OFF) {
+        NewCluster.SyncPreset synchronous = NodePlan.synchronousOf(config);
+        if (synchronous != NewCluster.SyncPreset.OFF) {
             words.add("--synchronous " + synchronous.name().toLowerCase(Locale.ROOT));
         }
         if (isTakenOver()) {
@@ -143,7 +141,7 @@ record JoinLine(AgentSettings settings, NodeService service, boolean showsPasswo
         if (!service.isDefault()) {
             words.add("--output " + ShellWord.of(service.file()));
         }
-        for (Account account : Account.values()) {
+        for (ClusterAccount account : ClusterAccount.values()) {
             if (!showsPasswords && chosenPassword(account) != null) {
                 words.add(account.option);
             }

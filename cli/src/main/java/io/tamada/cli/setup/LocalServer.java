@@ -2,7 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.DistributionServers;
 import io.tamada.command.Systemctl;
-import io.tamada.command.Watch;
+import io.tamada.command.WatchOptions;
 import io.tamada.config.Secret;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.UnixUser;
@@ -26,10 +26,10 @@ record LocalServer(
 
     static final List<Path> SOCKETS = List.of(Path.of("/var/run/postgresql"), Path.of("/tmp"));
 
-    private static final Duration STOPS_WITHIN = Duration.ofSeconds(60);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     /// By the lock file of its socket; null when none has the port, or one that is another user's.
-    static @Nullable LocalServer on(int port, Path programs) throws IOException {
+    static @Nullable LocalServer on(int port, Path binDirectory) throws IOException {
         for (Path sockets : SOCKETS) {
             Path lock = sockets.resolve(".s.PGSQL." + port + ".lock");
             if (Files.isReadable(lock)) {
@@ -42,7 +42,7 @@ record LocalServer(
                             sockets,
                             port,
                             NodeFile.ownerOf(lock),
-                            programs.resolve("psql"));
+                            binDirectory.resolve("psql"));
                 }
             }
         }
@@ -56,15 +56,15 @@ record LocalServer(
                 && Files.getOwner(lock).equals(Files.getOwner(data));
     }
 
-    RunningServer.Facts facts() throws IOException {
-        String said = ask(RunningServer.FACTS);
-        return RunningServer.facts(said.substring(Math.max(0, said.indexOf('{'))));
+    RunningServer.ServerFacts facts() throws IOException {
+        String reported = query(RunningServer.FACTS);
+        return RunningServer.facts(reported.substring(Math.max(0, reported.indexOf('{'))));
     }
 
     /// Gives the agent a role of its own, so that no password of anybody else changes.
     void createRole(String name, String attribute, Secret password) throws IOException {
         String _ =
-                ask(
+                query(
                         """
             SET log_statement TO none; SET log_min_duration_statement TO -1;
             SET log_min_error_statement TO log; SET pg_stat_statements.track_utility TO off;
@@ -75,7 +75,7 @@ record LocalServer(
                                 .formatted(name, attribute, password.reveal().replace("'", "''")));
     }
 
-    private String ask(String sql) throws IOException {
+    private String query(String sql) throws IOException {
         return ShortCommand.run(
                 ShortCommand.as(
                         owner,
@@ -112,9 +112,9 @@ record LocalServer(
 
     void stop() throws IOException {
         PosixKill.signal(pid, PosixKill.SIGINT);
-        long end = System.nanoTime() + STOPS_WITHIN.toNanos();
+        long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (PostmasterPid.holder(data) == pid) {
-            if (System.nanoTime() - end > 0 || !Watch.slept(0.05)) {
+            if (System.nanoTime() - end > 0 || !WatchOptions.slept(0.05)) {
                 throw new IOException("the server on " + data + " does not stop");
             }
         }

@@ -1,17 +1,17 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.Operator;
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.OperatorIdentity;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.MemberQuery;
 import io.tamada.postgres.RemoteLogin;
-import io.tamada.postgres.RemoteLogin.Result;
-import io.tamada.rest.RestSettings;
+import io.tamada.postgres.RemoteLogin.LoginResult;
+import io.tamada.rest.RestServerSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,70 +27,72 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
 
     /// Returns the accounts whose password the cluster rejects.
     ///
-    /// @throws Failure if the node cannot join for another reason.
-    List<Account> rejected(AgentSettings settings) throws Failure {
-        List<Account> rejected = new ArrayList<>();
+    /// @throws CommandException if the node cannot join for another reason.
+    List<ClusterAccount> rejected(AgentSettings settings) throws CommandException {
+        List<ClusterAccount> rejected = new ArrayList<>();
         HostPort server = cluster.runningServer();
         if (server == null) {
             obstacles.warn(
                     "the PostgreSQL passwords were not tested, because no server of the cluster is running");
         } else {
-            for (Account account : List.of(Account.SUPERUSER, Account.REPLICATION)) {
+            for (ClusterAccount account :
+                    List.of(ClusterAccount.SUPERUSER, ClusterAccount.REPLICATION)) {
                 if (serverRejects(server, account, settings)) {
                     rejected.add(account);
                 }
             }
         }
         if (apiRejects(settings)) {
-            rejected.add(Account.RESTAPI);
+            rejected.add(ClusterAccount.RESTAPI);
         }
         return rejected;
     }
 
-    static Failure refusal(List<Account> rejected, AgentSettings settings) {
+    static CommandException refusal(List<ClusterAccount> rejected, AgentSettings settings) {
         StringBuilder text = new StringBuilder();
-        for (Account account : rejected) {
+        for (ClusterAccount account : rejected) {
             text.append(
                     "%s: found a password that the cluster rejects for %s, expected %s of a running node%n"
                             .formatted(account.option, account.user(settings), account.setting));
         }
         text.append(
                 "Nothing was changed. `tamada join-command` on a running node prints a line with the current passwords.");
-        return new Failure(ExitCodes.BAD_CONFIGURATION, text.toString());
+        return new CommandException(ExitCodes.BAD_CONFIGURATION, text.toString());
     }
 
     private boolean apiRejects(AgentSettings settings) {
         var login =
-                new RestSettings.Login(
-                        Account.RESTAPI.user(settings), password(Account.RESTAPI, settings));
+                new RestServerSettings.BasicAuth(
+                        ClusterAccount.RESTAPI.user(settings),
+                        password(ClusterAccount.RESTAPI, settings));
         return RunningCluster.client(ca)
                                 .post(
                                         "https://" + cluster.api(),
                                         "/ui/login",
                                         "Basic " + login.encoded(),
-                                        Operator.name(),
+                                        OperatorIdentity.name(),
                                         RunningCluster.TIMEOUT)
-                        instanceof WebQuestions.Outcome.Said(int status, _)
+                        instanceof WebRequests.WebResult.Responded(int status, _)
                 && status == UNAUTHORIZED;
     }
 
-    private boolean serverRejects(HostPort server, Account account, AgentSettings settings)
-            throws Failure {
-        boolean replicates = account == Account.REPLICATION;
+    private boolean serverRejects(HostPort server, ClusterAccount account, AgentSettings settings)
+            throws CommandException {
+        boolean replicates = account == ClusterAccount.REPLICATION;
         switch (RemoteLogin.attempt(
                 server, login(account, settings), replicates, RunningCluster.TIMEOUT)) {
-            case Result.WrongPassword() -> {
+            case LoginResult.WrongPassword() -> {
                 return true;
             }
-            case Result.Accepted(int theirs) -> {
+            case LoginResult.Accepted(int theirs) -> {
                 if (major != 0 && theirs != major) {
-                    throw Questions.wrong(
+                    throw SetupPrompts.wrong(
                             "--bin-dir",
                             "PostgreSQL " + major,
                             "PostgreSQL %d, which the cluster runs".formatted(theirs));
                 }
             }
-            case Result.Failed(String reason, boolean isTemporary) -> {
+            case LoginResult.Failed(String reason, boolean isTemporary) -> {
                 String found =
                         "that the role %s cannot log in at %s (%s)"
                                 .formatted(account.user(settings), server, reason);
@@ -99,7 +101,7 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
                     obstacles.warn("a password was not tested: found " + found);
                 } else {
                     obstacles.report(
-                            Questions.wrong(
+                            SetupPrompts.wrong(
                                     "--join",
                                     found,
                                     "a server that accepts replication connections from this machine; check the"
@@ -110,9 +112,9 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
         return false;
     }
 
-    private MemberQuery.Login login(Account account, AgentSettings settings) {
+    private MemberQuery.QueryLogin login(ClusterAccount account, AgentSettings settings) {
         var configured =
-                account == Account.REPLICATION
+                account == ClusterAccount.REPLICATION
                         ? settings.postgresql().replication()
                         : settings.postgresql().superuser();
         Map<String, String> tls = new HashMap<>(configured.tls());
@@ -120,16 +122,16 @@ record LoginTrial(RunningCluster cluster, CaCertificate ca, int major, Obstacles
         // The node's own copy of the CA certificate does not exist yet.
         tls.replace(
                 "sslrootcert",
-                NodeDirectory.of(settings.postgresql().dataDirectory()).authority().toString(),
-                ca.files().authority().toString());
-        return new MemberQuery.Login(
+                NodeDirectory.of(settings.postgresql().dataDirectory()).caCertificate().toString(),
+                ca.files().caCertificate().toString());
+        return new MemberQuery.QueryLogin(
                 account.user(settings),
                 password(account, settings),
                 settings.postgresql().database(),
                 tls);
     }
 
-    private static String password(Account account, AgentSettings settings) {
+    private static String password(ClusterAccount account, AgentSettings settings) {
         Secret password = account.password(settings);
         return password == null ? "" : password.reveal();
     }

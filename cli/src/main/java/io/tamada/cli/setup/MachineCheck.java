@@ -1,19 +1,19 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.run.Programs;
+import io.tamada.agent.run.PostgresBinDirectory;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.features.pooler.PgBouncerRelease;
 import io.tamada.features.pooler.PoolerAccess;
-import io.tamada.node.etcd.EtcdProgram;
+import io.tamada.node.etcd.EtcdBinary;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,62 +31,64 @@ final class MachineCheck {
 
     private MachineCheck() {}
 
-    static Path programs(@Nullable Path given) throws Failure {
-        Path programs = Programs.directory(given, System.getenv("PATH"));
-        if (programs == null) {
-            throw Questions.wrong(
+    static Path binaries(@Nullable Path given) throws CommandException {
+        Path binDirectory = PostgresBinDirectory.directory(given, System.getenv("PATH"));
+        if (binDirectory == null) {
+            throw SetupPrompts.wrong(
                     "--bin-dir",
                     "no PostgreSQL server",
                     "the directory of postgres and initdb; Debian: apt install postgresql, Red Hat: dnf install postgresql-server");
         }
-        Path directory = PathCheck.checked("--bin-dir", programs);
+        Path directory = PathCheck.checked("--bin-dir", binDirectory);
         int major = major(directory);
         if (major != 0 && major < OLDEST_MAJOR) {
-            throw Questions.wrong("--bin-dir", "PostgreSQL " + major, OLDEST_MAJOR + " or later");
+            throw SetupPrompts.wrong(
+                    "--bin-dir", "PostgreSQL " + major, OLDEST_MAJOR + " or later");
         }
         return directory;
     }
 
-    static void tools(NodePlan plan) throws Failure, InterruptedException {
+    static void tools(NodePlan plan) throws CommandException, InterruptedException {
         try {
             String _ = ShortCommand.run(List.of("openssl", "version"), "");
         } catch (IOException missing) {
-            throw Questions.wrong("PATH", "no openssl", "the package openssl, for certificates");
+            throw SetupPrompts.wrong("PATH", "no openssl", "the package openssl, for certificates");
         }
         try {
             if (plan.pooling()) {
                 var _ = PgBouncerRelease.find(null);
             }
         } catch (IOException missing) {
-            throw new Failure(ExitCodes.BAD_CONFIGURATION, "--pooling: " + missing.getMessage());
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION, "--pooling: " + missing.getMessage());
         }
         try {
             if (plan.etcd().isEmpty()) {
-                var _ = EtcdProgram.find(System.getenv("PATH"));
+                var _ = EtcdBinary.find(System.getenv("PATH"));
             }
         } catch (IOException missing) {
-            throw new Failure(
+            throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     missing.getMessage() + ", or name another one by --etcd");
         }
     }
 
     /// A server on the port is taken over, or is an empty one that may be stopped.
-    static void server(NodePlan plan, LocalServer server, RunningServer.Facts facts)
-            throws Failure {
+    static void server(NodePlan plan, LocalServer server, RunningServer.ServerFacts facts)
+            throws CommandException {
         String found = "a server on " + server.data();
         if (Files.exists(server.data().resolve("patroni.dynamic.json"))) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--port",
                     found + " that belongs to a cluster",
                     "a free port; a node of Patroni moves by --from-patroni FILE");
         }
         if (facts.standby()) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--port", found + " that is a standby", "a free port; begin on its primary");
         }
         if (facts.used() && !plan.takesOver()) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--port",
                     found + " that has data",
                     "a free port; stop that server, or choose another port");
@@ -94,13 +96,13 @@ final class MachineCheck {
     }
 
     /// A tarball that root has unpacked at home is of no use to the owner of the data.
-    static void reachableFor(@Nullable UnixUser owner) throws Failure {
+    static void reachableFor(@Nullable UnixUser owner) throws CommandException {
         Path launcher = NodeService.launcher();
         try {
             String _ =
                     ShortCommand.run(ShortCommand.as(owner, "test", "-x", launcher.toString()), "");
         } catch (IOException closed) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     launcher.toString(),
                     "a place that the owner of the data cannot enter",
                     "one such as /opt/tamada");
@@ -111,24 +113,24 @@ final class MachineCheck {
     /// over.
     ///
     /// @param hasMembers whether the node named by `--join` has listed members.
-    static void externalEtcd(NodePlan plan, StoreSettings settings, boolean hasMembers)
-            throws Failure {
-        ClusterView view = StoreOptions.read(settings, plan.cluster()).view();
+    static void externalEtcd(NodePlan plan, DcsSettings settings, boolean hasMembers)
+            throws CommandException {
+        ClusterView view = DcsOptions.read(settings, plan.cluster()).view();
         if (plan.isFirst() && !(view.initialization() instanceof Initialization.Absent)) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--cluster",
                     plan.cluster() + ", which that etcd has already",
                     "a new name, or --join");
         }
         if (hasMembers && view.members().isEmpty()) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--etcd",
                     "an etcd in which the cluster %s has no members".formatted(plan.cluster()),
                     "the etcd and the namespace that the other nodes use");
         }
     }
 
-    static void emptyDirectory(Path data) throws Failure, IOException {
+    static void emptyDirectory(Path data) throws CommandException, IOException {
         if (Files.notExists(data)) {
             return;
         }
@@ -139,21 +141,21 @@ final class MachineCheck {
                 }
             }
         }
-        throw Questions.wrong(
+        throw SetupPrompts.wrong(
                 "--data-dir",
                 "something in " + data,
                 "an empty directory; a server is taken over while it runs on --port");
     }
 
     /// A node without PgBouncer can still be a standby, so on a joining node that is a warning.
-    static void pooler(NodePlan plan, Obstacles obstacles) throws Failure {
+    static void pooler(NodePlan plan, Obstacles obstacles) throws CommandException {
         if (!plan.pooling()) {
             return;
         }
         Path directory =
-                PostgresSettings.beside(plan.data())
+                InstanceSettings.stateDirectoryOf(plan.data())
                         .resolve("pooler")
-                        .resolve(PoolerAccess.READ_WRITE.word());
+                        .resolve(PoolerAccess.READ_WRITE.label());
         PathCheck.socket("PgBouncer", directory, plan.options().poolerPort);
         try {
             var _ = PgBouncerRelease.find(null);
@@ -165,13 +167,13 @@ final class MachineCheck {
     }
 
     /// Returns the major version of the server in this directory, or zero if it names none.
-    static int major(Path programs) throws Failure {
+    static int major(Path binDirectory) throws CommandException {
         try {
-            String postgres = programs.resolve("postgres").toString();
+            String postgres = binDirectory.resolve("postgres").toString();
             Matcher version = VERSION.matcher(ShortCommand.run(List.of(postgres, "--version"), ""));
             return version.find() ? Integer.parseInt(version.group(1)) : 0;
         } catch (IOException broken) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--bin-dir",
                     "a server that cannot be run (" + broken.getMessage() + ")",
                     "a working installation of PostgreSQL");

@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
@@ -42,12 +42,12 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
     }
 
     /// Refuses two services on one port.
-    void distinctPorts() throws Failure {
+    void distinctPorts() throws CommandException {
         Map<Integer, Port> seen = new HashMap<>();
         for (Port port : ports()) {
             Port other = seen.put(port.number(), port);
             if (other != null) {
-                throw Questions.wrong(
+                throw SetupPrompts.wrong(
                         other.option() + ", " + port.option(),
                         "port %d for both %s and %s"
                                 .formatted(port.number(), other.purpose(), port.purpose()),
@@ -58,7 +58,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
 
     /// @param hasServer whether a server that `setup` takes over or stops has PostgreSQL's port.
     /// @param owner the agent's user if the caller is root, who can bind every port.
-    void usablePorts(boolean hasServer, @Nullable UnixUser owner) throws Failure {
+    void usablePorts(boolean hasServer, @Nullable UnixUser owner) throws CommandException {
         int lowest = owner == null ? 0 : lowestUnprivilegedPort();
         for (Port port : ports()) {
             if (hasServer && port.number() == plan.options().port) {
@@ -67,7 +67,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
             free(port);
             if (port.number() < lowest) {
                 obstacles.report(
-                        Questions.wrong(
+                        SetupPrompts.wrong(
                                 port.option(),
                                 port.number() + ", which only root can listen on",
                                 lowest + " or higher"));
@@ -75,7 +75,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
         }
     }
 
-    private void free(Port port) throws Failure {
+    private void free(Port port) throws CommandException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(
                     plan.listen().equals("*")
@@ -84,10 +84,10 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
         } catch (IOException taken) {
             String found = "%d (%s)".formatted(port.number(), taken.getMessage());
             if (!port.option().equals(POOLER)) {
-                throw Questions.wrong(port.option(), found, "a free port");
+                throw SetupPrompts.wrong(port.option(), found, "a free port");
             }
-            Failure problem =
-                    Questions.wrong(
+            CommandException problem =
+                    SetupPrompts.wrong(
                             POOLER,
                             found,
                             "a free port for %s; if the service of the PgBouncer package uses it, run `systemctl disable --now pgbouncer`"
@@ -109,11 +109,11 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
         }
     }
 
-    void address() throws Failure {
+    void address() throws CommandException {
         String found = "'" + plan.address() + "'";
         if (plan.address().contains("_") || plan.address().contains("%")) {
             obstacles.report(
-                    Questions.wrong(
+                    SetupPrompts.wrong(
                             "--address",
                             found + ", which TLS clients cannot verify",
                             "a host name without underscores, or an IP address without a zone"));
@@ -123,7 +123,7 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
             InetAddress _ = InetAddress.getByName(plan.address());
         } catch (UnknownHostException unknown) {
             obstacles.report(
-                    Questions.wrong(
+                    SetupPrompts.wrong(
                             "--address",
                             found + ", which cannot be resolved",
                             "a host name or an IP address of this machine"));
@@ -133,13 +133,13 @@ record NetworkCheck(NodePlan plan, Obstacles obstacles) {
     /// Refuses an address at which the nodes of the cluster would not find this node.
     ///
     /// @param members the hosts that the cluster's members have published.
-    void addressAmong(List<String> members) throws Failure {
+    void addressAmong(List<String> members) throws CommandException {
         boolean isLoopback = new HostPort(plan.address(), 0).isLoopback();
         if (isLoopback
                 && !members.isEmpty()
                 && members.stream().noneMatch(host -> new HostPort(host, 0).isLoopback())) {
             obstacles.report(
-                    Questions.wrong(
+                    SetupPrompts.wrong(
                             "--address",
                             "the loopback address " + plan.address(),
                             "an address that the other nodes can reach"));

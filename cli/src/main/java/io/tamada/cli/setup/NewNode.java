@@ -1,8 +1,8 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.ShellWord;
-import io.tamada.command.StoreOptions.Failure;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.os.UnixUser;
@@ -24,15 +24,17 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
     private static final int PASSWORD_ATTEMPTS = 3;
 
     /// @param servers the PostgreSQL servers of the other members.
-    record Prepared(NodeDraft draft, List<HostPort> servers) {}
+    record PreparedNode(NodeDraft draft, List<HostPort> servers) {}
 
     /// A server that was running on the port before.
-    private record Existing(LocalServer server, RunningServer.Facts facts) {}
+    private record ExistingServer(LocalServer server, RunningServer.ServerFacts facts) {}
 
-    Prepared prepare(Questions questions) throws Failure, IOException, InterruptedException {
-        Path programs = MachineCheck.programs(questions.options().programs);
-        LocalServer server = LocalServer.on(questions.options().port, programs);
-        Existing existing = server == null ? null : new Existing(server, server.facts());
+    PreparedNode prepare(SetupPrompts questions)
+            throws CommandException, IOException, InterruptedException {
+        Path binDirectory = MachineCheck.binaries(questions.options().binDirectory);
+        LocalServer server = LocalServer.on(questions.options().port, binDirectory);
+        ExistingServer existing =
+                server == null ? null : new ExistingServer(server, server.facts());
         NodePlan plan =
                 questions.plan(
                         server == null ? null : server.data(),
@@ -41,7 +43,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
         }
-        UnixUser owner = checkPaths(plan, programs);
+        UnixUser owner = checkPaths(plan, binDirectory);
         new NetworkCheck(plan, obstacles).address();
 
         try (CaCertificate ca = CaCertificate.derive(plan.secret(), plan.cluster())) {
@@ -61,7 +63,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                             NodeDraft.of(
                                     one,
                                     SharedMemorySetting.addedTo(
-                                            config(one, programs, sockets, existing), owner),
+                                            config(one, binDirectory, sockets, existing), owner),
                                     questions.environment(),
                                     ca.directory());
             NodeDraft draft = drafting.draft(plan);
@@ -70,21 +72,22 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                         plan, draft.store(), cluster != null && !cluster.hosts().isEmpty());
             }
             if (cluster != null) {
-                var trial = new LoginTrial(cluster, ca, MachineCheck.major(programs), obstacles);
+                var trial =
+                        new LoginTrial(cluster, ca, MachineCheck.major(binDirectory), obstacles);
                 draft = withAcceptedPasswords(draft, drafting, trial, questions);
             }
             install(draft, ca.pem(), owner, existing);
-            return new Prepared(draft, cluster == null ? List.of() : cluster.servers());
+            return new PreparedNode(draft, cluster == null ? List.of() : cluster.servers());
         }
     }
 
     private interface Drafting {
-        NodeDraft draft(NodePlan plan) throws Failure, IOException;
+        NodeDraft draft(NodePlan plan) throws CommandException, IOException;
     }
 
     /// @return the user that the agent will run as; null if that is the caller.
-    private @Nullable UnixUser checkPaths(NodePlan plan, Path programs)
-            throws Failure, IOException {
+    private @Nullable UnixUser checkPaths(NodePlan plan, Path binDirectory)
+            throws CommandException, IOException {
         if (!plan.takesOver()) {
             MachineCheck.emptyDirectory(plan.data());
         }
@@ -93,24 +96,24 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
         PathCheck.writable("--data-dir", NodeDirectory.of(plan.data()).path());
         UnixUser owner = NodeFile.ownerOf(plan.data());
         if (owner == null && NodeFile.isRoot()) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--data-dir",
                     "no user postgres",
                     "a directory of the user that PostgreSQL is to run as");
         }
         MachineCheck.reachableFor(owner);
         PathCheck.reachable("--data-dir", plan.data(), owner, obstacles);
-        PathCheck.reachable("--bin-dir", programs.resolve("postgres"), owner, obstacles);
+        PathCheck.reachable("--bin-dir", binDirectory.resolve("postgres"), owner, obstacles);
         PathCheck.reachable("--output", service.file(), owner, obstacles);
         return owner;
     }
 
     private Map<String, Object> config(
-            NodePlan plan, Path programs, Path sockets, @Nullable Existing existing) {
+            NodePlan plan, Path binDirectory, Path sockets, @Nullable ExistingServer existing) {
         Map<String, Object> config =
                 plan.takesOver() && existing != null
                         ? NodeConfig.takingOver(plan, existing.facts(), sockets)
-                        : NodeConfig.of(plan, programs, sockets);
+                        : NodeConfig.of(plan, binDirectory, sockets);
         if (service.unit() == null) {
             config.put("log", Map.of("dir", NodeDirectory.of(plan.data()).path().toString()));
         }
@@ -119,11 +122,11 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
 
     /// Tests the logins, and prompts for the passwords that the cluster rejects.
     private static NodeDraft withAcceptedPasswords(
-            NodeDraft first, Drafting drafting, LoginTrial trial, Questions questions)
-            throws Failure, IOException {
+            NodeDraft first, Drafting drafting, LoginTrial trial, SetupPrompts questions)
+            throws CommandException, IOException {
         NodeDraft draft = first;
         for (int attempt = 0; ; attempt++) {
-            List<Account> rejected = trial.rejected(draft.settings());
+            List<ClusterAccount> rejected = trial.rejected(draft.settings());
             if (rejected.isEmpty()) {
                 return draft;
             }
@@ -131,24 +134,24 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                 throw LoginTrial.refusal(rejected, draft.settings());
             }
             NodePlan plan = draft.plan();
-            for (Account account : rejected) {
-                plan = questions.askAgain(plan, account, account.user(draft.settings()));
+            for (ClusterAccount account : rejected) {
+                plan = questions.promptAgain(plan, account, account.user(draft.settings()));
             }
             draft = drafting.draft(plan);
         }
     }
 
     private void install(
-            NodeDraft draft, String ca, @Nullable UnixUser owner, @Nullable Existing existing)
-            throws Failure, IOException {
+            NodeDraft draft, String ca, @Nullable UnixUser owner, @Nullable ExistingServer existing)
+            throws CommandException, IOException {
         NodePlan plan = draft.plan();
         NodeDirectory node = NodeDirectory.of(plan.data());
         directory(node.path(), owner);
         directory(node.tls(), owner);
         directory(plan.data(), owner);
         // The agent keeps this file, so the node and the public copy have the same bytes.
-        CaCertificate.publish(node.authority(), ca);
-        giveTo(owner, node.authority());
+        CaCertificate.publish(node.caCertificate(), ca);
+        giveTo(owner, node.caCertificate());
         if (owner != null) {
             publicDirectory(service.file().getParent());
         }
@@ -174,13 +177,14 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
         UnitSafeguards.install(service, List.of(plan.data()), out);
     }
 
-    private void replace(Existing existing, NodePlan plan) throws IOException {
+    private void replace(ExistingServer existing, NodePlan plan) throws IOException {
         LocalServer server = existing.server();
         server.takeFromSystem(NodeConfig.directory(existing.facts()), out);
         if (plan.takesOver()) {
-            server.createRole(plan.superuser(), "SUPERUSER", plan.password(Account.SUPERUSER));
             server.createRole(
-                    NodePlan.REPLICATOR, "REPLICATION", plan.password(Account.REPLICATION));
+                    plan.superuser(), "SUPERUSER", plan.password(ClusterAccount.SUPERUSER));
+            server.createRole(
+                    NodePlan.REPLICATOR, "REPLICATION", plan.password(ClusterAccount.REPLICATION));
             out.accept(
                     "The server on %s is taken over; it has the new roles %s and %s."
                             .formatted(server.data(), plan.superuser(), NodePlan.REPLICATOR));
@@ -193,7 +197,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
     }
 
     /// Where `psql` looks, if the server may write there. Nodes that share a machine have one each.
-    private static Path sockets(NodePlan plan, @Nullable UnixUser owner) throws Failure {
+    private static Path sockets(NodePlan plan, @Nullable UnixUser owner) throws CommandException {
         Path directory =
                 plan.listen().equals("*")
                         ? LocalServer.SOCKETS.stream()

@@ -2,7 +2,7 @@ package io.tamada.cli.setup;
 
 import io.tamada.config.NewCluster;
 import io.tamada.config.NodeDirectory;
-import io.tamada.config.PoolerSettings;
+import io.tamada.config.NodePoolerSettings;
 import io.tamada.config.Secret;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.TlsNames;
@@ -40,7 +40,7 @@ final class NodeConfig {
     private NodeConfig() {}
 
     /// For a node that initdb or a base backup will fill.
-    static Map<String, Object> of(NodePlan plan, Path programs, Path sockets) {
+    static Map<String, Object> of(NodePlan plan, Path binDirectory, Path sockets) {
         SetupOptions options = plan.options();
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("scope", plan.cluster());
@@ -55,13 +55,13 @@ final class NodeConfig {
                         "certfile",
                         plan.certificate().toString(),
                         "cafile",
-                        plan.authority().toString(),
+                        plan.caCertificate().toString(),
                         "authentication",
                         Map.of(
                                 "username",
-                                Account.RESTAPI.defaultUser(plan.takenOver()),
+                                ClusterAccount.RESTAPI.defaultUser(plan.takenOver()),
                                 "password",
-                                plan.password(Account.RESTAPI).reveal())));
+                                plan.password(ClusterAccount.RESTAPI).reveal())));
         // Members check each other's certificates only where they have one to show.
         file.put("ctl", Map.of("certfile", plan.certificate().toString()));
         if (!plan.etcd().isEmpty()) {
@@ -89,7 +89,7 @@ final class NodeConfig {
                                                                     "host all all samehost scram-sha-256",
                                                                     "hostssl all all all scram-sha-256")))))));
         }
-        file.put("postgresql", postgresql(plan, programs, sockets));
+        file.put("postgresql", postgresql(plan, binDirectory, sockets));
         file.put(
                 "tamada",
                 Map.of(
@@ -103,7 +103,7 @@ final class NodeConfig {
                                 options.etcdPort,
                                 "etcd_peer_port",
                                 options.etcdPort + 1)));
-        if (options.poolerPort != PoolerSettings.USUAL_PORT) {
+        if (options.poolerPort != NodePoolerSettings.DEFAULT_PORT) {
             file = overlaid(file, "tamada", Map.of("pooler", Map.of("port", options.poolerPort)));
         }
         if (file.containsKey("bootstrap") && !plan.tlsNames().isEmpty()) {
@@ -124,23 +124,26 @@ final class NodeConfig {
         return text.contains(",") ? '"' + text.replace("\"", "\"\"") + '"' : text;
     }
 
-    private static Map<String, Object> postgresql(NodePlan plan, Path programs, Path sockets) {
+    private static Map<String, Object> postgresql(NodePlan plan, Path binDirectory, Path sockets) {
         int port = plan.options().port;
         return Map.of(
                 "listen", new HostPort(plan.listen(), port).toString(),
                 "connect_address", new HostPort(plan.address(), port).toString(),
                 "data_dir", plan.data().toString(),
-                "bin_dir", programs.toString(),
+                "bin_dir", binDirectory.toString(),
                 "pgpass", NodeDirectory.of(plan.data()).path().resolve("pgpass").toString(),
                 "authentication",
                         Map.of(
                                 "superuser",
-                                login(plan, plan.superuser(), plan.password(Account.SUPERUSER)),
+                                login(
+                                        plan,
+                                        plan.superuser(),
+                                        plan.password(ClusterAccount.SUPERUSER)),
                                 "replication",
                                 login(
                                         plan,
                                         NodePlan.REPLICATOR,
-                                        plan.password(Account.REPLICATION))),
+                                        plan.password(ClusterAccount.REPLICATION))),
                 "parameters",
                         Map.of(
                                 "unix_socket_directories",
@@ -160,7 +163,7 @@ final class NodeConfig {
                 new TreeMap<>(Map.of("username", user, "password", password.reveal()));
         if (!plan.takenOver()) {
             login.put("sslmode", "verify-ca");
-            login.put("sslrootcert", plan.authority().toString());
+            login.put("sslrootcert", plan.caCertificate().toString());
         }
         return login;
     }
@@ -177,7 +180,8 @@ final class NodeConfig {
 
     /// For a running server. Its parameters and its rules for clients become those of the cluster,
     /// so that every node can take its place, and its replication slots stay.
-    static Map<String, Object> takingOver(NodePlan plan, RunningServer.Facts server, Path sockets) {
+    static Map<String, Object> takingOver(
+            NodePlan plan, RunningServer.ServerFacts server, Path sockets) {
         SortedMap<String, String> shared = new TreeMap<>(server.settings());
         shared.keySet().removeAll(MANAGED);
         shared.keySet().removeAll(ServerParameters.unusable(shared).keySet());
@@ -218,7 +222,7 @@ final class NodeConfig {
     }
 
     /// Where a server has its configuration files.
-    static Path directory(RunningServer.Facts server) {
+    static Path directory(RunningServer.ServerFacts server) {
         return Path.of(server.settings().getOrDefault("config_file", ""))
                 .resolveSibling(".")
                 .normalize();

@@ -1,11 +1,11 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreOptions.Failure;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
-import io.tamada.config.StoreSettings;
 import io.tamada.config.YamlDocument;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.Map;
 
 /// The configuration file of a new node before it is installed, and what the agent reads from it.
-record NodeDraft(NodePlan plan, String text, AgentSettings settings, StoreSettings store) {
+record NodeDraft(NodePlan plan, String text, AgentSettings settings, DcsSettings store) {
 
     /// @param environment its `PATRONI_*` variables become part of the file.
     /// @param scratch a private directory.
-    /// @throws Failure if the agent would refuse the file, or would read another value than was
-    ///     given.
+    /// @throws CommandException if the agent would refuse the file, or would read another value
+    ///     than was given.
     static NodeDraft of(
             NodePlan plan,
             Map<String, Object> config,
             Map<String, String> environment,
             Path scratch)
-            throws Failure, IOException {
+            throws CommandException, IOException {
         Map<String, String> overrides = new HashMap<>(environment);
         // The plan has these passwords already, unless an option or an answer has replaced them.
-        for (Account account : Account.values()) {
+        for (ClusterAccount account : ClusterAccount.values()) {
             overrides.remove(account.passwordVariable());
         }
         String text =
@@ -42,9 +42,9 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, StoreSettin
                     case SettingsResult.Loaded(var loaded, _) -> loaded;
                     case SettingsResult.Refused(var errors, _) -> throw refused(errors, file);
                 };
-        for (Account account : Account.values()) {
+        for (ClusterAccount account : ClusterAccount.values()) {
             if (!plan.password(account).equals(account.password(settings))) {
-                throw Questions.wrong(
+                throw SetupPrompts.wrong(
                         account.option,
                         "an invisible character that the configuration file cannot hold",
                         "a password without it");
@@ -56,26 +56,26 @@ record NodeDraft(NodePlan plan, String text, AgentSettings settings, StoreSettin
                 plan.data(),
                 settings.postgresql().dataDirectory(),
                 "PATRONI_POSTGRESQL_DATA_DIR");
-        return switch (StoreSettings.read(file, null, overrides)) {
-            case StoreSettings.Result.Loaded(var store) ->
+        return switch (DcsSettings.read(file, null, overrides)) {
+            case DcsSettings.DcsSettingsResult.Loaded(var store) ->
                     new NodeDraft(plan, text, settings, store);
-            case StoreSettings.Result.Refused(var errors) -> throw refused(errors, file);
+            case DcsSettings.DcsSettingsResult.Refused(var errors) -> throw refused(errors, file);
         };
     }
 
     /// The CA and the directories that `setup` creates depend on these values.
     private static void same(String option, Object planned, Object read, String variable)
-            throws Failure {
+            throws CommandException {
         if (!planned.equals(read)) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     option,
                     "that the agent would use '%s' instead of '%s'".formatted(read, planned),
                     "a value without surrounding spaces, and no other value in " + variable);
         }
     }
 
-    private static Failure refused(List<String> errors, Path file) {
-        return new Failure(
+    private static CommandException refused(List<String> errors, Path file) {
+        return new CommandException(
                 ExitCodes.BAD_CONFIGURATION,
                 String.join("\n", errors).replace(file.toString(), "the new configuration"));
     }

@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.StoreOptions;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
@@ -18,9 +18,9 @@ final class NodeFile {
 
     private NodeFile() {}
 
-    static void refuseToReplace(Path file, boolean force) throws StoreOptions.Failure {
+    static void refuseToReplace(Path file, boolean force) throws DcsOptions.CommandException {
         if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     file
                             + " exists already, with passwords that may be nowhere else; expected a"
@@ -30,12 +30,12 @@ final class NodeFile {
 
     /// Only the writer may read it, and the group of `reader` where one is given.
     static void write(Path file, String text, @Nullable UnixUser reader)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         write(file, text.getBytes(StandardCharsets.UTF_8), reader);
     }
 
     static void write(Path file, byte[] content, @Nullable UnixUser reader)
-            throws StoreOptions.Failure {
+            throws DcsOptions.CommandException {
         Path fresh = null;
         try {
             Path directory = file.toAbsolutePath().getParent();
@@ -56,7 +56,7 @@ final class NodeFile {
             }
             Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException failed) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, file + ": cannot be written: " + FileFailure.text(failed));
         }
     }

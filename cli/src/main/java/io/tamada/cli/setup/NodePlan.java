@@ -26,10 +26,10 @@ record NodePlan(
         List<HostPort> etcd,
         Path data,
         Secret secret,
-        Map<Account, Secret> passwords,
+        Map<ClusterAccount, Secret> passwords,
         boolean takenOver,
         boolean pooling,
-        NewCluster.Synchronous synchronous,
+        NewCluster.SyncPreset synchronous,
         List<String> tlsNames,
         SetupOptions options)
         implements NodePlanBuilder.With {
@@ -46,10 +46,10 @@ record NodePlan(
     }
 
     String superuser() {
-        return Account.SUPERUSER.defaultUser(takenOver);
+        return ClusterAccount.SUPERUSER.defaultUser(takenOver);
     }
 
-    Secret password(Account account) {
+    Secret password(ClusterAccount account) {
         return passwords.getOrDefault(account, account.derivedPassword(secret));
     }
 
@@ -58,23 +58,23 @@ record NodePlan(
         return new HostPort(address, 0).isLoopback() ? address : "*";
     }
 
-    Path authority() {
-        return NodeDirectory.of(data).authority();
+    Path caCertificate() {
+        return NodeDirectory.of(data).caCertificate();
     }
 
     Path certificate() {
-        return authority().resolveSibling("node.pem");
+        return caCertificate().resolveSibling("node.pem");
     }
 
     /// Returns the value of `--synchronous` that describes a running cluster.
-    static NewCluster.Synchronous synchronousOf(ClusterConfig config) {
+    static NewCluster.SyncPreset synchronousOf(ClusterConfig config) {
         return switch (config.synchronous().mode()) {
-            case OFF -> NewCluster.Synchronous.OFF;
-            case QUORUM -> NewCluster.Synchronous.QUORUM;
+            case OFF -> NewCluster.SyncPreset.OFF;
+            case QUORUM -> NewCluster.SyncPreset.QUORUM;
             case ON ->
                     config.synchronous().strict()
-                            ? NewCluster.Synchronous.STRICT
-                            : NewCluster.Synchronous.ON;
+                            ? NewCluster.SyncPreset.STRICT
+                            : NewCluster.SyncPreset.ON;
         };
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ShellWord;
-import io.tamada.command.StoreOptions;
 import io.tamada.command.Systemctl;
 import io.tamada.platform.os.UnixUser;
 import java.io.IOException;
@@ -18,11 +18,11 @@ record NodeService(Path file, @Nullable String unit) {
     static final Path DIRECTORY = Path.of("/etc/tamada");
 
     /// What the commands read when no file is named.
-    static final Path USUAL = StoreOptions.MACHINES_FILE;
+    static final Path USUAL = DcsOptions.MACHINES_FILE;
 
     /// Where the commands of this user look first.
     static Path usualFile() {
-        return NodeFile.isRoot() ? USUAL : StoreOptions.usersFile();
+        return NodeFile.isRoot() ? USUAL : DcsOptions.usersFile();
     }
 
     static NodeService of(Path file) {

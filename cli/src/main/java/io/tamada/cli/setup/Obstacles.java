@@ -1,13 +1,13 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.DcsOptions.CommandException;
 import java.util.function.Consumer;
 
 /// Receives problems that keep a node from starting now, but that the operator can fix outside its
 /// configuration. They are errors if `setup` is to start the node, and warnings with `--no-start`.
 record Obstacles(boolean startsNode, Consumer<String> warnings) {
 
-    void report(Failure problem) throws Failure {
+    void report(CommandException problem) throws CommandException {
         if (startsNode) {
             throw problem;
         }

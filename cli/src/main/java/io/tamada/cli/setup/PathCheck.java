@@ -1,6 +1,6 @@
 package io.tamada.cli.setup;
 
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
 import java.io.IOException;
@@ -31,9 +31,9 @@ final class PathCheck {
     }
 
     /// As [#absolute], and refuses a path that configuration files cannot hold.
-    static Path checked(String option, Path typed) throws Failure {
+    static Path checked(String option, Path typed) throws CommandException {
         if (typed.toString().chars().anyMatch(Character::isISOControl)) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     option, "a line break or another control character", "a path without one");
         }
         return absolute(typed);
@@ -56,16 +56,16 @@ final class PathCheck {
 
     /// Refuses a configuration file that cannot be written, or that PostgreSQL would remove.
     static void output(Path file, Path data, boolean takesOver, Obstacles obstacles)
-            throws Failure {
+            throws CommandException {
         if (Files.isDirectory(file) || real(data).startsWith(real(file))) {
-            throw Questions.wrong("--output", "the directory " + file, "the name of a file");
+            throw SetupPrompts.wrong("--output", "the directory " + file, "the name of a file");
         }
         writable("--output", Objects.requireNonNull(file.getParent()));
         if (!real(file).startsWith(real(data))) {
             return;
         }
-        Failure inside =
-                Questions.wrong(
+        CommandException inside =
+                SetupPrompts.wrong(
                         "--output",
                         file + " inside the data directory",
                         "a file outside it, because initdb, pg_basebackup and pg_rewind need that directory for themselves");
@@ -76,10 +76,10 @@ final class PathCheck {
     }
 
     /// Refuses a directory that this user can neither write to nor create.
-    static void writable(String option, Path directory) throws Failure {
+    static void writable(String option, Path directory) throws CommandException {
         Path existing = nearestExisting(directory);
         if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     option,
                     existing + ", which is not a directory that this user can write to",
                     "a path in a writable directory");
@@ -90,11 +90,11 @@ final class PathCheck {
     ///
     /// @param owner null if the agent runs as the caller.
     static void reachable(String option, Path path, @Nullable UnixUser owner, Obstacles obstacles)
-            throws Failure {
+            throws CommandException {
         Path directory = nearestExisting(Objects.requireNonNullElse(path.getParent(), path));
         if (owner != null && !permits(owner, "-x", directory)) {
             obstacles.report(
-                    Questions.wrong(
+                    SetupPrompts.wrong(
                             option,
                             "%s, which the user %s cannot enter".formatted(directory, owner.name()),
                             "a path that this user can reach"));
@@ -112,11 +112,11 @@ final class PathCheck {
     }
 
     /// Refuses a Unix-domain socket whose path the kernel does not accept.
-    static void socket(String program, Path directory, int port) throws Failure {
+    static void socket(String program, Path directory, int port) throws CommandException {
         Path socket = directory.resolve(".s.PGSQL." + port);
         int length = socket.toString().getBytes(StandardCharsets.UTF_8).length;
         if (length > MAXIMUM_SOCKET_BYTES) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--data-dir",
                     "a path that makes the Unix-domain socket of %s %d bytes long (%s)"
                             .formatted(program, length, socket),

@@ -36,7 +36,7 @@ record PatroniProcess(Path directory, long pid, long parent, int uid) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(processes, "[0-9]*")) {
             for (Path process : all) {
                 try {
-                    String argument = configuration(words(process.resolve("cmdline")));
+                    String argument = configuration(arguments(process.resolve("cmdline")));
                     if (argument != null && names(process, argument, file)) {
                         found.add(of(process));
                     }
@@ -107,7 +107,7 @@ record PatroniProcess(Path directory, long pid, long parent, int uid) {
     ///     CAP_SYS_PTRACE.
     SortedMap<String, String> environment() throws IOException {
         SortedMap<String, String> variables = new TreeMap<>();
-        for (String entry : words(directory.resolve("environ"))) {
+        for (String entry : arguments(directory.resolve("environ"))) {
             int equals = entry.indexOf('=');
             if (equals > 0) {
                 variables.put(entry.substring(0, equals), entry.substring(equals + 1));
@@ -117,7 +117,7 @@ record PatroniProcess(Path directory, long pid, long parent, int uid) {
     }
 
     /// Reads a file of `/proc` whose entries end with a zero byte.
-    static List<String> words(Path file) throws IOException {
+    static List<String> arguments(Path file) throws IOException {
         return List.of(
                 new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\0", -1));
     }

@@ -28,10 +28,10 @@ record PatroniService(
     }
 
     /// @param processes the directory `/proc`.
-    record Machine(Path processes, Units units) {
+    record HostServices(Path processes, Units units) {
 
-        static Machine local() {
-            return new Machine(
+        static HostServices local() {
+            return new HostServices(
                     Path.of("/proc"), Systemctl.isThere() ? Systemctl::show : (_, _) -> "");
         }
     }
@@ -42,7 +42,7 @@ record PatroniService(
     /// @param users whose processes can be this Patroni. Any other user could start a process that
     ///     looks like it, and thereby choose the agent's environment.
     static PatroniService of(
-            Path file, Set<Integer> users, Machine machine, Consumer<String> warnings)
+            Path file, Set<Integer> users, HostServices machine, Consumer<String> warnings)
             throws IOException {
         PatroniProcess process = process(file, users, machine, warnings);
         if (process == null) {
@@ -61,7 +61,7 @@ record PatroniService(
     }
 
     /// What the files of this machine say, whether or not Patroni runs.
-    static PatroniService configured(Path file, Machine machine) throws IOException {
+    static PatroniService configured(Path file, HostServices machine) throws IOException {
         String unit = isSingle(file) ? "patroni" : "patroni@" + baseName(file);
         if (machine.units()
                 .show("patroni", "ExecStart")
@@ -72,7 +72,7 @@ record PatroniService(
     }
 
     private static @Nullable PatroniProcess process(
-            Path file, Set<Integer> users, Machine machine, Consumer<String> warnings)
+            Path file, Set<Integer> users, HostServices machine, Consumer<String> warnings)
             throws IOException {
         PatroniProcess chosen = null;
         for (PatroniProcess process : PatroniProcess.running(file, machine.processes())) {
@@ -98,7 +98,7 @@ record PatroniService(
 
     /// A Patroni that cron, supervisord or an SSH session has started is in that program's unit,
     /// which the operator must not be told to disable.
-    private static @Nullable String unitOf(PatroniProcess process, Machine machine) {
+    private static @Nullable String unitOf(PatroniProcess process, HostServices machine) {
         try {
             String unit = Systemctl.unitOf(process.directory());
             if (unit == null || unit.contains("patroni")) {
@@ -110,7 +110,7 @@ record PatroniService(
             }
             // The main process may be a wrapper, such as a script or runuser.
             List<String> line =
-                    PatroniProcess.words(machine.processes().resolve(main).resolve("cmdline"));
+                    PatroniProcess.arguments(machine.processes().resolve(main).resolve("cmdline"));
             return main.equals(Long.toString(process.parent()))
                             && String.join(" ", line).contains("patroni")
                     ? unit
@@ -122,7 +122,7 @@ record PatroniService(
 
     /// As in systemd, environment files override the unit's own assignments.
     private static SortedMap<String, String> declared(
-            Path file, @Nullable String unit, Machine machine) throws IOException {
+            Path file, @Nullable String unit, HostServices machine) throws IOException {
         SortedMap<String, String> variables = new TreeMap<>();
         List<String> files = List.of();
         if (unit != null) {

@@ -2,17 +2,17 @@ package io.tamada.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.doctor.ServedCertificate;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ShellWord;
-import io.tamada.command.StoreOptions.Failure;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.http.PeerTls;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -34,10 +34,13 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
 
     /// Contacts the nodes named by `--join`. A certificate that the CA of the secret has signed
     /// confirms the address, the secret and the cluster name at once.
-    static RunningCluster find(NodePlan plan, CaCertificate ca) throws Failure {
+    static RunningCluster find(NodePlan plan, CaCertificate ca) throws CommandException {
         try {
             var authority =
-                    PemFiles.certificates(ca.files().authority()).iterator().next().getPublicKey();
+                    PemFiles.certificates(ca.files().caCertificate())
+                            .iterator()
+                            .next()
+                            .getPublicKey();
             List<String> unreachable = new ArrayList<>();
             for (String host : plan.others()) {
                 HostPort api = new HostPort(host, plan.options().apiPort);
@@ -52,48 +55,50 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     unreachable.add("%s (%s)".formatted(api, failure.getMessage()));
                 }
             }
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--join",
                     "no node at " + String.join(", ", unreachable),
                     "a running node whose REST API port is not blocked by a firewall");
         } catch (GeneralSecurityException | TlsFileException stranger) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--join",
                     "a node with another secret, or of another cluster than " + plan.cluster(),
                     "the line that `tamada join-command` prints on that node");
         }
     }
 
-    static WebQuestions client(CaCertificate ca) {
-        return new WebQuestions(
-                new PeerTls(ca.files().authority(), ca.files().identity(), null, null));
+    static WebRequests client(CaCertificate ca) {
+        return new WebRequests(
+                new PeerTls(ca.files().caCertificate(), ca.files().identity(), null, null));
     }
 
-    private static RunningCluster read(HostPort api, CaCertificate ca) throws Failure {
-        List<WebQuestions.Outcome> answers =
+    private static RunningCluster read(HostPort api, CaCertificate ca) throws CommandException {
+        List<WebRequests.WebResult> answers =
                 client(ca)
                         .get(
                                 List.of(
                                         "https://" + api + "/cluster",
                                         "https://" + api + "/config"),
                                 TIMEOUT);
-        if (answers.getFirst() instanceof WebQuestions.Outcome.Nothing(String reason)) {
-            throw Questions.wrong(
+        if (answers.getFirst() instanceof WebRequests.WebResult.NoResponse(String reason)) {
+            throw SetupPrompts.wrong(
                     "--join",
                     "a node at %s whose REST API cannot be used (%s)".formatted(api, reason),
                     "the address in restapi.connect_address of a running node");
         }
         JsonNode document =
-                answers.getFirst() instanceof WebQuestions.Outcome.Said(_, String body)
-                        ? Body.parse(body)
+                answers.getFirst() instanceof WebRequests.WebResult.Responded(_, String body)
+                        ? JsonBody.parse(body)
                         : null;
         ClusterConfig config =
-                answers.getLast() instanceof WebQuestions.Outcome.Said(int status, String body)
+                answers.getLast()
+                                        instanceof
+                                        WebRequests.WebResult.Responded(int status, String body)
                                 && status == 200
                         ? ClusterConfigCodec.decode(Bytes.utf8(body), _ -> {})
                         : null;
         return new RunningCluster(
-                api, Objects.requireNonNullElseGet(document, Body::empty), config);
+                api, Objects.requireNonNullElseGet(document, JsonBody::empty), config);
     }
 
     private Stream<JsonNode> members() {
@@ -130,18 +135,20 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     }
 
     /// Refuses a plan that does not fit this cluster, and completes it with what the cluster knows.
-    NodePlan adopt(NodePlan plan, NodeService service, Obstacles obstacles) throws Failure {
+    NodePlan adopt(NodePlan plan, NodeService service, Obstacles obstacles)
+            throws CommandException {
         if (members().anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
-            throw Questions.wrong("--name", plan.name() + ", which a member has", "another name");
+            throw SetupPrompts.wrong(
+                    "--name", plan.name() + ", which a member has", "another name");
         }
         if (api.host().equals(plan.address())) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--address",
                     plan.address() + ", at which another node is running",
                     "the address of this machine");
         }
         if (document.has("members") && !document.has("membership") && plan.etcd().isEmpty()) {
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--etcd",
                     "a managed etcd, but the cluster uses an external one",
                     "the line that `tamada join-command` prints on a node");
@@ -160,7 +167,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                     Stream.concat(config.tlsNames().stream(), plan.tlsNames().stream())
                             .distinct()
                             .toList();
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--tls-name",
                     "a name that the cluster does not have",
                     "this option on the first node only; on a running node, add the name with: "

@@ -2,10 +2,10 @@ package io.tamada.cli.setup;
 
 import io.tamada.cli.haproxy.ProxySurvey;
 import io.tamada.cli.node.VoteSettling;
-import io.tamada.command.Dialogue;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.OperatorCommand;
+import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
-import io.tamada.command.StoreOptions;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,58 +60,60 @@ public final class SetupCommand extends OperatorCommand {
     private boolean force;
 
     @Override
-    public StoreOptions place() {
-        return StoreOptions.of(null, null);
+    public DcsOptions place() {
+        return DcsOptions.of(null, null);
     }
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         NodeService service =
                 NodeService.of(
                         output == null
                                 ? NodeService.usualFile()
                                 : PathCheck.checked("--output", output));
         if (patroni != null) {
-            new FromPatroni(this::say, this::warn).run(patroni, service, force);
+            new FromPatroni(this::printMessage, this::warn).run(patroni, service, force);
             return;
         }
         refuseToReplace(service.file());
         try {
-            NewNode.Prepared node =
-                    new NewNode(service, this::say, new Obstacles(!noStart, this::warn))
+            NewNode.PreparedNode node =
+                    new NewNode(service, this::printMessage, new Obstacles(!noStart, this::warn))
                             .prepare(
-                                    new Questions(
+                                    new SetupPrompts(
                                             options,
                                             System.getenv(),
-                                            yes || !Dialogue.isTerminal() ? null : dialogue()));
+                                            yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
             if (noStart) {
-                say("Start it by: " + service.start());
+                printMessage("Start it by: " + service.start());
             } else {
-                new FirstStart(service, plan, this::say).run();
+                new FirstStart(service, plan, this::printMessage).run();
                 if (!plan.isFirst()) {
                     ProxySurvey.warnAboutNewMember(service.file(), this::warn);
-                    new VoteSettling(StoreOptions.of(service.file(), null).settings(), this::say)
+                    new VoteSettling(
+                                    DcsOptions.of(service.file(), null).settings(),
+                                    this::printMessage)
                             .afterNodeChange();
                 }
             }
             new ClosingText(plan, node.draft().settings(), service, node.servers())
                     .lines()
-                    .forEach(this::say);
+                    .forEach(this::printMessage);
         } catch (IOException failure) {
-            throw new StoreOptions.Failure(1, FileFailure.text(failure));
+            throw new DcsOptions.CommandException(1, FileFailure.text(failure));
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
-            throw StoreOptions.Failure.bare(1, "Aborted!");
+            throw DcsOptions.CommandException.bare(1, "Aborted!");
         }
     }
 
-    private void refuseToReplace(Path file) throws StoreOptions.Failure {
+    private void refuseToReplace(Path file) throws DcsOptions.CommandException {
         if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             Path other =
                     file.resolveSibling(
                             (options.cluster == null ? "NAME" : options.cluster) + ".yml");
-            throw Questions.wrong(
+            throw SetupPrompts.wrong(
                     "--output",
                     "that " + file + " exists already",
                     "a new file. For a second cluster on this machine, use --output %s. With --force, the existing file is replaced, and its secret and passwords are lost"
@@ -123,7 +125,7 @@ public final class SetupCommand extends OperatorCommand {
         }
     }
 
-    private void say(String line) {
+    private void printMessage(String line) {
         print(line + "\n");
     }
 }

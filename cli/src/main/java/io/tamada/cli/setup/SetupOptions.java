@@ -1,7 +1,7 @@
 package io.tamada.cli.setup;
 
 import io.tamada.config.NewCluster;
-import io.tamada.config.PoolerSettings;
+import io.tamada.config.NodePoolerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +13,11 @@ final class SetupOptions {
 
     static final String SECRET_VARIABLE = "TAMADA_SECRET";
     static final String HERE = "here";
-    static final int USUAL_PORT = 5432;
-    static final int USUAL_API_PORT = 8008;
+    static final int DEFAULT_PORT = 5432;
+    static final int DEFAULT_API_PORT = 8008;
 
     /// Not 2379: Debian's package of etcd starts one of its own there.
-    static final int USUAL_ETCD_PORT = 2479;
+    static final int DEFAULT_ETCD_PORT = 2479;
 
     @Option(
             names = "--cluster",
@@ -60,27 +60,27 @@ final class SetupOptions {
             paramLabel = "DIR",
             description =
                     "Directory of the PostgreSQL binaries. Default: those in PATH, or the newest installed version.")
-    @Nullable Path programs;
+    @Nullable Path binDirectory;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             description = "Port of PostgreSQL. Default: 5432.")
-    int port = USUAL_PORT;
+    int port = DEFAULT_PORT;
 
     @Option(
             names = "--api-port",
             paramLabel = "PORT",
             description =
                     "Port of the REST API, which must be the same on every node. Default: 8008.")
-    int apiPort = USUAL_API_PORT;
+    int apiPort = DEFAULT_API_PORT;
 
     @Option(
             names = "--etcd-port",
             paramLabel = "PORT",
             description =
                     "Client port of the managed etcd. The peer port is PORT+1. Default: 2479.")
-    int etcdPort = USUAL_ETCD_PORT;
+    int etcdPort = DEFAULT_ETCD_PORT;
 
     @Option(
             names = "--superuser-password",
@@ -127,14 +127,14 @@ final class SetupOptions {
             paramLabel = "MODE",
             description =
                     "Synchronous replication in a new cluster: off, on, strict or quorum. With off, a failover can lose the most recent commits. Default: off.")
-    NewCluster.@Nullable Synchronous synchronous;
+    NewCluster.@Nullable SyncPreset synchronous;
 
     @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
             description =
                     "Time after which a new cluster replaces a dead leader. Use 20 across continents. Default: 5.")
-    int ttl = NewCluster.USUAL_TTL;
+    int ttl = NewCluster.DEFAULT_TTL;
 
     @Option(
             names = "--taken-over",
@@ -149,9 +149,9 @@ final class SetupOptions {
             paramLabel = "PORT",
             description =
                     "Port of the read-write pooler. The read-only pooler uses PORT+1. Default: 6432.")
-    int poolerPort = PoolerSettings.USUAL_PORT;
+    int poolerPort = NodePoolerSettings.DEFAULT_PORT;
 
-    @Nullable String password(Account account) {
+    @Nullable String password(ClusterAccount account) {
         return switch (account) {
             case SUPERUSER -> superuserPassword;
             case REPLICATION -> replicationPassword;

@@ -37,12 +37,12 @@ final class StartSteps {
         }
         JsonNode rule = cluster.path(cluster.has("tamada") ? "tamada" : "membership").path("rule");
         String because = rule.path("because").asText();
-        String sentence = rule.path("sentence").asText();
-        if (sentence.isEmpty()) {
+        String message = rule.path("sentence").asText();
+        if (message.isEmpty()) {
             return false;
         }
         String code = rule.path("code").asText();
-        String report = sentence + (because.isEmpty() ? "" : ": " + because) + " [" + code + "]";
+        String report = message + (because.isEmpty() ? "" : ": " + because) + " [" + code + "]";
         print(step(cluster), elapsed);
         boolean isOperation =
                 code.equals(RuleId.OPERATION_RUNNING.code())
@@ -64,7 +64,8 @@ final class StartSteps {
 
     private static boolean isProblem(String code) {
         return Arrays.stream(RuleId.values())
-                .anyMatch(rule -> rule.code().equals(code) && Severity.of(rule) == Severity.GRAVE);
+                .anyMatch(
+                        rule -> rule.code().equals(code) && Severity.of(rule) == Severity.WARNING);
     }
 
     private @Nullable String step(JsonNode cluster) {

@@ -56,7 +56,7 @@ final class SwapOrder {
             return (next == null
                             ? "Every node runs Tamada.\n"
                             : "This node runs Tamada already. Next: " + next.name() + ".\n")
-                    + wayBack(patroni, tamada);
+                    + rollback(patroni, tamada);
         }
         if (view.leader() == null) {
             return "Nobody leads at the moment. Wait until somebody does, and run this again.\n";
@@ -87,10 +87,10 @@ final class SwapOrder {
                         ? "until " + self + (members.size() > 1 ? " streams" : " leads")
                         : "when %s streams, go on with %s%s"
                                 .formatted(self, next.name(), leads(next) ? ", which leads" : ""));
-        return text + wayBack(patroni, tamada);
+        return text + rollback(patroni, tamada);
     }
 
-    private static String wayBack(@Nullable String patroni, NodeService tamada) {
+    private static String rollback(@Nullable String patroni, NodeService tamada) {
         if (tamada.unit() == null) {
             return "";
         }

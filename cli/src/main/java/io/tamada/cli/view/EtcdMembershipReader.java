@@ -1,14 +1,14 @@
 package io.tamada.cli.view;
 
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
 import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.platform.runtime.SystemClock;
@@ -27,7 +27,7 @@ public final class EtcdMembershipReader {
     private EtcdMembershipReader() {}
 
     /// Null when etcd does not answer, or when the user may not list its members.
-    public static @Nullable EtcdMembership read(StoreSettings settings) {
+    public static @Nullable EtcdMembership read(DcsSettings settings) {
         try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
             return read(etcd, settings);
         } catch (IllegalArgumentException unusable) {
@@ -35,8 +35,9 @@ public final class EtcdMembershipReader {
         }
     }
 
-    public static @Nullable EtcdMembership read(EtcdConnection etcd, StoreSettings settings) {
-        if (!(etcd.cluster().members(READ_TIMEOUT) instanceof Reply.Done<Members>(Members read))) {
+    public static @Nullable EtcdMembership read(EtcdConnection etcd, DcsSettings settings) {
+        if (!(etcd.cluster().members(READ_TIMEOUT)
+                instanceof EtcdResult.Done<Members>(Members read))) {
             return null;
         }
         boolean managed = read.members().stream().anyMatch(EtcdMember::isOfNode);
@@ -60,10 +61,10 @@ public final class EtcdMembershipReader {
             EtcdConnection etcd, String namespace, String scope) {
         var records = new EtcdNodeRecords(etcd.kv(), new SystemClock(), namespace, scope);
         return switch (records.read(READ_TIMEOUT)) {
-            case Reply.Done<List<NodeRecord>>(List<NodeRecord> nodes) -> nodes;
+            case EtcdResult.Done<List<NodeRecord>>(List<NodeRecord> nodes) -> nodes;
             // The user of an external etcd may be restricted to the cluster's own namespace.
-            case Reply.Refused<List<NodeRecord>> _ -> List.of();
-            case Reply.Unknown<List<NodeRecord>> _ -> null;
+            case EtcdResult.Refused<List<NodeRecord>> _ -> List.of();
+            case EtcdResult.Unknown<List<NodeRecord>> _ -> null;
         };
     }
 
@@ -71,7 +72,7 @@ public final class EtcdMembershipReader {
     private static boolean answers(EtcdCluster cluster, EtcdMember member) {
         return !member.clientUrls().isEmpty()
                 && cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)
-                        instanceof Reply.Done<Status>(Status status)
+                        instanceof EtcdResult.Done<EtcdMemberStatus>(EtcdMemberStatus status)
                 && status.memberId() == member.id();
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.cli.view;
 
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.EtcdMembership;
@@ -28,7 +28,7 @@ public record EtcdVotes(
     }
 
     /// Null when etcd does not tell, as to a user without the right to ask.
-    public static @Nullable EtcdVotes read(StoreSettings settings) {
+    public static @Nullable EtcdVotes read(DcsSettings settings) {
         EtcdMembership membership = EtcdMembershipReader.read(settings);
         return membership == null ? null : of(membership);
     }
@@ -51,7 +51,7 @@ public record EtcdVotes(
         return "The node %s is unreachable; %s".formatted(name, remedy(name));
     }
 
-    public boolean outliveOne() {
+    public boolean toleratesOneFailure() {
         return answering - 1 > voters / 2;
     }
 
@@ -63,11 +63,11 @@ public record EtcdVotes(
 
     /// Of whole nodes: why the death of one would leave nobody to lead; empty when it would not, or
     /// when there is only one node, whose death nothing can make up for.
-    String whyNoDeathYet(ClusterView view) {
+    String whyNoFailureTolerated(ClusterView view) {
         if (!ofNodes || view.members().size() < 2) {
             return "";
         }
-        if (!outliveOne()) {
+        if (!toleratesOneFailure()) {
             return text()
                     + (voters < 3 ? ", and three votes are needed" : "")
                     + (twoNodes && voters == 1 ? "; " + TWO_NODES : "");

@@ -1,9 +1,9 @@
 package io.tamada.cli.view;
 
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.wal.TimelineHistory;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "history",
         description = "Show the failovers and switchovers so far.",
         footer = {"", "Example: tamada -c /etc/patroni/config.yml history -f json"})
-public final class HistoryCommand extends StoreCommand {
+public final class HistoryCommand extends DcsCommand {
 
     @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "The cluster's name.")
     private @Nullable String scope;
@@ -26,11 +26,10 @@ public final class HistoryCommand extends StoreCommand {
     @Mixin private FormatOption output = new FormatOption();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
         var cluster =
-                StoreOptions.read(settings, List.of(StoreOptions.scope(scope, settings)))
-                        .getFirst();
+                DcsOptions.read(settings, List.of(DcsOptions.scope(scope, settings))).getFirst();
         List<List<Object>> rows = new ArrayList<>();
         for (TimelineHistory.Entry entry : cluster.seen().view().history().entries()) {
             rows.add(

@@ -1,13 +1,13 @@
 package io.tamada.cli.view;
 
 import io.tamada.command.AbsentMembers;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.MemberRows;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.observability.command.ClusterEvents;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         name = "list",
         description = "List the members of a cluster.",
         footer = {"", "Example: tamada -c /etc/patroni/config.yml list -e"})
-public final class ListCommand extends StoreCommand {
+public final class ListCommand extends DcsCommand {
 
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
@@ -53,28 +53,25 @@ public final class ListCommand extends StoreCommand {
 
     @Mixin private FormatOption output = new FormatOption();
 
-    @Mixin private Watch watch = new Watch();
+    @Mixin private WatchOptions watch = new WatchOptions();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
-        List<String> wanted =
-                scopes.isEmpty() ? List.of(StoreOptions.scope(null, settings)) : scopes;
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
+        List<String> wanted = scopes.isEmpty() ? List.of(DcsOptions.scope(null, settings)) : scopes;
         do {
             StringBuilder text = new StringBuilder(watch.clear());
             if (timestamp) {
                 text.append(LocalDateTime.now(java.time.ZoneId.systemDefault()).format(STAMP));
                 text.append('\n');
             }
-            for (StoreOptions.Cluster cluster : StoreOptions.read(settings, wanted)) {
+            for (DcsOptions.Cluster cluster : DcsOptions.read(settings, wanted)) {
                 text.append(new MemberRows(cluster).write(output.format(), extended));
                 if (output.format().isForPeople()) {
                     LeaderChange change =
                             LeaderChangeReader.read(settings, cluster.scope(), cluster.view());
                     if (change != null) {
-                        text.append(' ')
-                                .append(ClusterEvents.plain(change.sentence()))
-                                .append('\n');
+                        text.append(' ').append(ClusterEvents.plain(change.message())).append('\n');
                     }
                     text.append(warning(EtcdVotes.read(settings), cluster));
                 }
@@ -83,8 +80,8 @@ public final class ListCommand extends StoreCommand {
         } while (watch.again());
     }
 
-    private static String warning(@Nullable EtcdVotes votes, StoreOptions.Cluster cluster) {
-        String why = votes == null ? "" : votes.whyNoDeathYet(cluster.view());
+    private static String warning(@Nullable EtcdVotes votes, DcsOptions.Cluster cluster) {
+        String why = votes == null ? "" : votes.whyNoFailureTolerated(cluster.view());
         StringBuilder text = new StringBuilder();
         if (!why.isEmpty()) {
             text.append(" The cluster cannot tolerate a node failure: ").append(why).append('\n');

@@ -1,14 +1,14 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MajorityAdvice;
 import io.tamada.command.MemberApi;
-import io.tamada.command.MembersAlone;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.TextTable;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipRule;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
                         + " why. `membership plan` shows the last only; with MEMBERSHIP_DRY_RUN=true a"
                         + " node says it and does not do it.",
         footer = {"", "Example: docker exec NODE tamada membership plan"})
-public final class MembershipCommand extends StoreCommand {
+public final class MembershipCommand extends DcsCommand {
 
     private static final String PLAN = "plan";
 
@@ -38,45 +38,42 @@ public final class MembershipCommand extends StoreCommand {
     private @Nullable String part;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (part != null && !part.toLowerCase(Locale.ROOT).equals(PLAN)) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION, "found " + part + ", expected plan or nothing");
         }
-        StoreSettings settings = store.settings();
+        DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
-        TreeMap<String, JsonNode> said = new TreeMap<>();
+        TreeMap<String, JsonNode> reported = new TreeMap<>();
         List<String> silent = new ArrayList<>();
         Set<String> unreachable = new TreeSet<>();
         List<Member> members;
         String etcdFailure = null;
         try {
-            members =
-                    StoreOptions.read(settings, StoreOptions.scope(null, settings))
-                            .view()
-                            .members();
-        } catch (StoreOptions.Failure failure) {
-            members = MembersAlone.after(failure, store);
+            members = DcsOptions.read(settings, DcsOptions.scope(null, settings)).view().members();
+        } catch (DcsOptions.CommandException failure) {
+            members = MembersWithoutDcs.after(failure, store);
             etcdFailure = MajorityAdvice.appendedTo(failure, store);
         }
         for (Member member : members) {
-            MemberApi.Answer reply = api.get(member, "/cluster");
-            if (reply.status() == 0) {
+            MemberApi.MemberApiResponse response = api.get(member, "/cluster");
+            if (response.status() == 0) {
                 unreachable.add(member.name().value());
             }
-            JsonNode answer = reply.json();
+            JsonNode answer = response.json();
             JsonNode membership = answer == null ? null : answer.get("membership");
             if (membership == null) {
                 silent.add(member.name().value());
             } else {
-                said.put(member.name().value(), membership);
+                reported.put(member.name().value(), membership);
             }
         }
         if (etcdFailure != null) {
             warn(etcdFailure);
         }
-        if (said.isEmpty()) {
-            throw new StoreOptions.Failure(
+        if (reported.isEmpty()) {
+            throw new DcsOptions.CommandException(
                     1,
                     silent.isEmpty()
                             ? "the cluster has no members"
@@ -87,11 +84,11 @@ public final class MembershipCommand extends StoreCommand {
         List<String> removable = votes == null ? List.of() : votes.unreachable();
         unreachable.addAll(removable);
         // A replacement that answers may have the name of the lost node.
-        unreachable.removeAll(said.keySet());
+        unreachable.removeAll(reported.keySet());
         if (part == null) {
-            print(nodes(said.firstEntry().getValue(), unreachable));
+            print(nodes(reported.firstEntry().getValue(), unreachable));
         }
-        print(plans(said));
+        print(plans(reported));
         removable.forEach(name -> print(EtcdVotes.unreachableLine(name) + "\n"));
         for (String name : silent) {
             warn(name + " does not answer");
@@ -128,9 +125,9 @@ public final class MembershipCommand extends StoreCommand {
                 .text();
     }
 
-    private static String plans(Map<String, JsonNode> said) {
+    private static String plans(Map<String, JsonNode> reported) {
         StringBuilder text = new StringBuilder();
-        said.forEach(
+        reported.forEach(
                 (name, membership) -> {
                     JsonNode rule = membership.path("rule");
                     if (rule.isObject()
@@ -139,7 +136,7 @@ public final class MembershipCommand extends StoreCommand {
                     }
                 });
         if (text.isEmpty()) {
-            said.forEach((name, membership) -> add(text, name, membership.path("rule")));
+            reported.forEach((name, membership) -> add(text, name, membership.path("rule")));
         }
         return text.toString();
     }

@@ -2,11 +2,11 @@ package io.tamada.cli.view;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.Format;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.OutputFormat;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.YamlText;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ControlStore.StoredConfig;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "show-config",
         description = "Show the dynamic configuration as YAML, or its last changes.",
         footer = {"", "Example: tamada -c /etc/patroni/config.yml show-config"})
-public final class ShowConfigCommand extends StoreCommand {
+public final class ShowConfigCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -40,45 +40,46 @@ public final class ShowConfigCommand extends StoreCommand {
 
     @Option(
             names = {"-f", "--format"},
-            converter = Format.Converter.class,
-            completionCandidates = Format.Words.class,
+            converter = OutputFormat.FormatConverter.class,
+            completionCandidates = OutputFormat.FormatCandidates.class,
             description = "Of the history: ${COMPLETION-CANDIDATES} (default: pretty).")
-    private @Nullable Format format;
+    private @Nullable OutputFormat format;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
-        String name = StoreOptions.scope(scope, settings);
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
+        String name = DcsOptions.scope(scope, settings);
         if (history) {
             showHistory(settings, name);
             return;
         }
         if (format != null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "--format: found without --history, expected beside it");
         }
-        StoredConfig config = StoreOptions.read(settings, List.of(name)).getFirst().seen().config();
+        StoredConfig config = DcsOptions.read(settings, List.of(name)).getFirst().seen().config();
         if (config == null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "cluster " + name + " has no configuration in etcd: is the name right?");
         }
         try {
             print(YamlText.block(new ObjectMapper().readValue(config.json(), Object.class)));
         } catch (JsonProcessingException malformed) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, "the config key holds no JSON: " + malformed.getOriginalMessage());
         }
     }
 
-    private void showHistory(StoreSettings settings, String name) throws StoreOptions.Failure {
+    private void showHistory(DcsSettings settings, String name) throws DcsOptions.CommandException {
         ConfigHistory known =
-                StoreOptions.ask(
+                DcsOptions.query(
                                 settings,
                                 name,
                                 control -> Optional.ofNullable(control.configHistory(TIMEOUT)))
-                        .orElseThrow(() -> new StoreOptions.Failure(1, "etcd does not answer"));
-        Format form = format == null ? Format.PRETTY : format;
+                        .orElseThrow(
+                                () -> new DcsOptions.CommandException(1, "etcd does not answer"));
+        OutputFormat form = format == null ? OutputFormat.PRETTY : format;
         List<List<Object>> rows = new ArrayList<>();
         for (ConfigChange change : known.changes()) {
             rows.add(
@@ -94,7 +95,7 @@ public final class ShowConfigCommand extends StoreCommand {
     /// One setting a line.
     static List<String> lines(ConfigChange change) {
         List<String> lines = new ArrayList<>();
-        for (ConfigChange.Setting setting : change.settings()) {
+        for (ConfigChange.ChangedSetting setting : change.settings()) {
             if (setting.from() == null && setting.to() == null) {
                 lines.add(setting.path().isEmpty() ? "what is not known" : setting.path());
             } else {

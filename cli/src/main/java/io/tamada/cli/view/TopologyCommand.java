@@ -1,11 +1,11 @@
 package io.tamada.cli.view;
 
-import io.tamada.command.Format;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberRows;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.OutputFormat;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -17,22 +17,21 @@ import picocli.CommandLine.Parameters;
         name = "topology",
         description = "Show who copies from whom.",
         footer = {"", "Example: tamada -c /etc/patroni/config.yml topology"})
-public final class TopologyCommand extends StoreCommand {
+public final class TopologyCommand extends DcsCommand {
 
     @Parameters(arity = "0..*", paramLabel = "CLUSTER", description = "Names of clusters.")
     private List<String> scopes = new ArrayList<>();
 
-    @Mixin private Watch watch = new Watch();
+    @Mixin private WatchOptions watch = new WatchOptions();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
-        List<String> wanted =
-                scopes.isEmpty() ? List.of(StoreOptions.scope(null, settings)) : scopes;
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
+        List<String> wanted = scopes.isEmpty() ? List.of(DcsOptions.scope(null, settings)) : scopes;
         do {
             StringBuilder text = new StringBuilder(watch.clear());
-            for (StoreOptions.Cluster cluster : StoreOptions.read(settings, wanted)) {
-                text.append(new MemberRows(cluster).write(Format.TOPOLOGY, false));
+            for (DcsOptions.Cluster cluster : DcsOptions.read(settings, wanted)) {
+                text.append(new MemberRows(cluster).write(OutputFormat.TOPOLOGY, false));
             }
             print(text.toString());
         } while (watch.again());

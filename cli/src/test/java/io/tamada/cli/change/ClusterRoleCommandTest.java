@@ -1,7 +1,7 @@
 package io.tamada.cli.change;
 
-import static io.tamada.command.Sights.member;
-import static io.tamada.command.Sights.view;
+import static io.tamada.command.ClusterViews.member;
+import static io.tamada.command.ClusterViews.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.Member;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.command.StoreOptions;
-import io.tamada.rest.control.Body;
+import io.tamada.command.DcsOptions;
+import io.tamada.rest.control.JsonBody;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 class ConfigEditTest {
 
     private static ObjectNode document(String json) {
-        return Objects.requireNonNull(Body.parse(json));
+        return Objects.requireNonNull(JsonBody.parse(json));
     }
 
-    private static String set(String json, String... pairs) throws StoreOptions.Failure {
-        return Body.write(ConfigEdit.set(document(json), List.of(pairs)));
+    private static String set(String json, String... pairs) throws DcsOptions.CommandException {
+        return JsonBody.write(ConfigEdit.set(document(json), List.of(pairs)));
     }
 
     @Test
@@ -51,7 +51,7 @@ class ConfigEditTest {
     void aFileLaidOverTakesAwayWhatItSaysIsNull() throws Exception {
         ObjectNode patch = ConfigEdit.read("ttl: 20\npause: null\n", "f");
 
-        assertThat(Body.write(ConfigEdit.merged(document("{\"pause\":true,\"a\":1}"), patch)))
+        assertThat(JsonBody.write(ConfigEdit.merged(document("{\"pause\":true,\"a\":1}"), patch)))
                 .isEqualTo("{\"a\":1,\"ttl\":20}");
     }
 

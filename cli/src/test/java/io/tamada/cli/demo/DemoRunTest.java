@@ -60,14 +60,14 @@ final class DemoRunTest {
     void stoppedWhileItStartsItLeavesNothing() throws Exception {
         DemoRun run = prepare("exec sleep 50");
         var exitCode = new java.util.concurrent.atomic.AtomicInteger(-1);
-        Thread story = Thread.ofPlatform().start(() -> exitCode.set(run.run()));
+        Thread summary = Thread.ofPlatform().start(() -> exitCode.set(run.run()));
         while (!text().contains("node1")) {
             Thread.sleep(20);
         }
 
         run.stop();
 
-        assertThat(story.join(Duration.ofSeconds(5))).isTrue();
+        assertThat(summary.join(Duration.ofSeconds(5))).isTrue();
         findDirectory();
         assertThat(exitCode).hasValue(0);
         assertThat(left).doesNotExist();
@@ -85,13 +85,13 @@ final class DemoRunTest {
         var settings =
                 new DemoSettings(
                         1,
-                        DemoSettings.Disk.REMOVED,
+                        DemoSettings.DirectoryPolicy.REMOVED,
                         Duration.ofSeconds(5),
                         null,
                         Duration.ofSeconds(5),
                         List.of("sh", script.toString()),
                         DemoSettings.AgentAccount.AS_STARTED,
-                        Binaries.postgres(),
+                        DemoBinaries.postgres(),
                         false);
         var screen = new Screen.Plain(new PrintStream(written, true, StandardCharsets.UTF_8));
         return DemoRun.prepare(settings, screen, Keyboard.none());

@@ -58,7 +58,7 @@ final class KillScriptTest {
     @Test
     void rootInAContainerEndsWhatItMayNotLookInto() throws Exception {
         assumeThat(System.getProperty("user.name")).isEqualTo("root");
-        Account owner = Account.current();
+        DemoAccount owner = DemoAccount.current();
         for (String node : List.of("node1", "node2")) {
             owner.own(Files.createDirectories(directory.resolve(node)));
             Files.createFile(directory.resolve(node + ".yml"));

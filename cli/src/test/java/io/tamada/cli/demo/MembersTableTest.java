@@ -2,7 +2,7 @@ package io.tamada.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.cli.cluster.ClusterDocument;
+import io.tamada.cli.cluster.ReportedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,24 +43,24 @@ final class MembersTableTest {
 
     @Test
     void lagAndSecondsAreNotAStoryButRolesAreOne() {
-        String story = MembersTable.story(rows(CLUSTER, null));
+        String summary = MembersTable.summary(rows(CLUSTER, null));
 
-        assertThat(MembersTable.story(rows(CLUSTER.replace("1048576", "7"), null)))
-                .isEqualTo(story);
-        assertThat(MembersTable.story(rows(CLUSTER, "killed, back in 3 s")))
-                .isEqualTo(MembersTable.story(rows(CLUSTER, "killed, back in 2 s")))
-                .isNotEqualTo(story);
-        assertThat(MembersTable.story(rows(CLUSTER.replace("starting", "streaming"), null)))
-                .isNotEqualTo(story);
+        assertThat(MembersTable.summary(rows(CLUSTER.replace("1048576", "7"), null)))
+                .isEqualTo(summary);
+        assertThat(MembersTable.summary(rows(CLUSTER, "killed, back in 3 s")))
+                .isEqualTo(MembersTable.summary(rows(CLUSTER, "killed, back in 2 s")))
+                .isNotEqualTo(summary);
+        assertThat(MembersTable.summary(rows(CLUSTER.replace("starting", "streaming"), null)))
+                .isNotEqualTo(summary);
     }
 
-    private static List<MembersTable.Row> rows(
+    private static List<MembersTable.MemberLine> rows(
             String cluster, @org.jspecify.annotations.Nullable String absenceOfNode2) {
-        List<ClusterDocument.Member> members = ClusterDocument.parse(cluster).members();
+        List<ReportedCluster.ReportedMember> members = ReportedCluster.parse(cluster).members();
         return List.of(
-                new MembersTable.Row("node1", 5442, 8008, members.get(0), null),
-                new MembersTable.Row("node2", 5443, 8009, members.get(1), absenceOfNode2),
-                new MembersTable.Row("node3", 5444, 8010, members.get(2), null),
-                new MembersTable.Row("node4", 5445, 8011, null, "killed, back in 7 s"));
+                new MembersTable.MemberLine("node1", 5442, 8008, members.get(0), null),
+                new MembersTable.MemberLine("node2", 5443, 8009, members.get(1), absenceOfNode2),
+                new MembersTable.MemberLine("node3", 5444, 8010, members.get(2), null),
+                new MembersTable.MemberLine("node4", 5445, 8011, null, "killed, back in 7 s"));
     }
 }

@@ -19,9 +19,9 @@ final class ScreenTest {
 
         screen.show(List.of("a", "b"), "same");
         screen.show(List.of("c", "d"), "same");
-        screen.say("event");
+        screen.print("event");
         screen.end();
-        screen.say("bye");
+        screen.print("bye");
 
         assertThat(text())
                 .isEqualTo(
@@ -39,7 +39,7 @@ final class ScreenTest {
 
         screen.show(List.of("lag 1"), "one");
         screen.show(List.of("lag 2"), "one");
-        screen.say("event");
+        screen.print("event");
         screen.remark("still writing");
         screen.show(List.of("lag 3"), "two");
 

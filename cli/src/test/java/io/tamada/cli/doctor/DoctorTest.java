@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.cli.view.EtcdVotes;
-import io.tamada.command.Sights;
+import io.tamada.command.ClusterViews;
 import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterStatus;
@@ -38,10 +38,10 @@ class DoctorTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final ClusterView VIEW =
-            Sights.view(
+            ClusterViews.view(
                     "a",
-                    Sights.member("a", MemberRole.PRIMARY),
-                    Sights.member("b", MemberRole.REPLICA));
+                    ClusterViews.member("a", MemberRole.PRIMARY),
+                    ClusterViews.member("b", MemberRole.REPLICA));
 
     private final Diagnosis diagnosis = new Diagnosis();
 
@@ -49,16 +49,16 @@ class DoctorTest {
         return new ObjectMapper().readTree(text.replace('\'', '"'));
     }
 
-    private static MemberChecks.Said said(String tamada) throws Exception {
-        return new MemberChecks.Said(
+    private static MemberChecks.MemberReport said(String tamada) throws Exception {
+        return new MemberChecks.MemberReport(
                 json("{'state': 'running', 'tamada': {" + tamada + "}}"),
                 json("{'leader': 'a', 'time': '2026-03-01T12:00:00.2Z'}"),
                 "",
                 NOW);
     }
 
-    private String checked(MemberChecks.Said said) {
-        new MemberChecks("demo", diagnosis).member(VIEW, "b", said);
+    private String checked(MemberChecks.MemberReport reported) {
+        new MemberChecks("demo", diagnosis).member(VIEW, "b", reported);
         return diagnosis.text();
     }
 
@@ -71,7 +71,7 @@ class DoctorTest {
     @Test
     void aHealthyClusterFailsNowhere() throws Exception {
         MemberChecks checks = new MemberChecks("demo", diagnosis);
-        MemberChecks.Said good =
+        MemberChecks.MemberReport good =
                 said(
                         "'guard': {'mode': 'required', 'state': 'armed'},"
                                 + "'storage': {'free_bytes': 50000000, 'total_bytes': 100000000},"
@@ -93,7 +93,7 @@ class DoctorTest {
                 SettingsAsWritten.of("{\"ttl\":\"abc\",\"synchronus_mode\":true}").config();
         new MemberChecks("demo", diagnosis)
                 .times(
-                        Sights.view(
+                        ClusterViews.view(
                                 "a", Objects.requireNonNull(config), null, VIEW.members().get(0)));
         assertThat(diagnosis.text())
                 .contains(
@@ -125,13 +125,13 @@ class DoctorTest {
         assertThat(checked(said(tamada))).contains(line);
         assertThat(diagnosis.findings())
                 .filteredOn(finding -> finding.grade() != Diagnosis.Grade.OK)
-                .allMatch(finding -> !finding.cure().isEmpty());
+                .allMatch(finding -> !finding.hint().isEmpty());
     }
 
     @Test
     void membersThatAreSilentDisagreeOrHaveAnotherTimeAreNamed() throws Exception {
-        MemberChecks.Said other =
-                new MemberChecks.Said(
+        MemberChecks.MemberReport other =
+                new MemberChecks.MemberReport(
                         json("{'state': 'stopped'}"),
                         json("{'leader': 'b', 'why_not': 'x', 'time': '2026-03-01T12:00:40Z'}"),
                         "",
@@ -143,16 +143,16 @@ class DoctorTest {
                         "WARN  successor: nobody is known",
                         "FAIL  b: its server is stopped; tamada events b",
                         "FAIL  b, clock: 40000 ms");
-        assertThat(checked(new MemberChecks.Said(null, null, "refused", NOW)))
+        assertThat(checked(new MemberChecks.MemberReport(null, null, "refused", NOW)))
                 .contains("FAIL  b: its API does not answer: refused; is the agent running");
-        new MemberChecks("demo", diagnosis).leader(Sights.view(null), Map.of());
+        new MemberChecks("demo", diagnosis).leader(ClusterViews.view(null), Map.of());
         assertThat(diagnosis.text()).contains("FAIL  leader: nobody leads");
     }
 
     @Test
     void aPatroniThatStreamsIsASuccessorThoughItDoesNotSaySo() throws Exception {
-        MemberChecks.Said patroni =
-                new MemberChecks.Said(json("{'state': 'running'}"), null, "", NOW);
+        MemberChecks.MemberReport patroni =
+                new MemberChecks.MemberReport(json("{'state': 'running'}"), null, "", NOW);
         new MemberChecks("demo", diagnosis).leader(VIEW, Map.of("a", said(""), "b", patroni));
         assertThat(diagnosis.text()).doesNotContain("successor");
     }
@@ -162,7 +162,7 @@ class DoctorTest {
         ClusterConfig config = SettingsAsWritten.of("{\"synchronous_mode\":true}").config();
         new MemberChecks("demo", diagnosis)
                 .leader(
-                        Sights.vacant(
+                        ClusterViews.vacant(
                                 Objects.requireNonNull(config),
                                 SyncState.leaderOnly(new MemberName("a"))),
                         Map.of());
@@ -186,8 +186,8 @@ class DoctorTest {
 
     @Test
     void aRestartThatIsPendingIsToldWithTheCommand() throws Exception {
-        MemberChecks.Said waits =
-                new MemberChecks.Said(
+        MemberChecks.MemberReport waits =
+                new MemberChecks.MemberReport(
                         json("{'state': 'running', 'pending_restart': true}"), null, "", NOW);
         assertThat(checked(waits)).contains("tamada restart demo b\n");
     }
@@ -197,8 +197,10 @@ class DoctorTest {
                 new MemberName(leader),
                 epoch,
                 2,
-                new LeaderTerm.Turn(from, "E710", "taking the lease", ""),
-                until == null ? null : new LeaderTerm.Turn(until, "F820", "another leads", ""));
+                new LeaderTerm.Transition(from, "E710", "taking the lease", ""),
+                until == null
+                        ? null
+                        : new LeaderTerm.Transition(until, "F820", "another leads", ""));
     }
 
     @Test
@@ -207,11 +209,11 @@ class DoctorTest {
         ClusterStatus status =
                 new ClusterStatus(Lsn.ZERO, new TreeMap<>(), List.of("a", "b", "e_1"));
         checks.absent(
-                Sights.view(
+                ClusterViews.view(
                         "a",
                         status,
-                        Sights.member("a", MemberRole.PRIMARY),
-                        Sights.member("b", MemberRole.REPLICA)),
+                        ClusterViews.member("a", MemberRole.PRIMARY),
+                        ClusterViews.member("b", MemberRole.REPLICA)),
                 List.of(
                         led("old", 1, "2026-01-01T12:00:00Z", "2026-01-02T12:00:00Z"),
                         led("c", 2, "2026-02-28T12:00:00Z", "2026-02-28T13:00:00Z"),
@@ -286,7 +288,7 @@ class DoctorTest {
                                 : "should have renewed it");
         assertThat(
                         NodeCertificates.isIssuedByNode(
-                                PemFiles.certificates(node.authority()).iterator().next()))
+                                PemFiles.certificates(node.caCertificate()).iterator().next()))
                 .isFalse();
     }
 
@@ -326,7 +328,7 @@ class DoctorTest {
     void theEndOfTheNewestTermIsReportedForAnAbsentLeader(@Nullable String until, String text) {
         new MemberChecks("demo", diagnosis)
                 .absent(
-                        Sights.view(null, Sights.member("b", MemberRole.REPLICA)),
+                        ClusterViews.view(null, ClusterViews.member("b", MemberRole.REPLICA)),
                         List.of(led("d", 3, "2026-02-28T13:00:00Z", until)),
                         NOW);
         assertThat(diagnosis.text()).startsWith("WARN  d: ").contains(text);

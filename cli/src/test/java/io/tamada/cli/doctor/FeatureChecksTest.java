@@ -12,7 +12,7 @@ class FeatureChecksTest {
 
     private static String lines(int status, String body) {
         Diagnosis diagnosis = new Diagnosis();
-        FeatureChecks.member("db1", new MemberApi.Answer(status, body), diagnosis);
+        FeatureChecks.member("db1", new MemberApi.MemberApiResponse(status, body), diagnosis);
         return diagnosis.text();
     }
 

@@ -2,7 +2,7 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.Sights;
+import io.tamada.command.ClusterViews;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.LeaderChange;
@@ -11,15 +11,15 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.features.api.Diagnosis;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LeaderChangeCheckTest {
 
-    private static final Member A = Sights.member("a", MemberRole.PRIMARY);
-    private static final Member B = Sights.member("b", MemberRole.REPLICA);
+    private static final Member A = ClusterViews.member("a", MemberRole.PRIMARY);
+    private static final Member B = ClusterViews.member("b", MemberRole.REPLICA);
 
     private final Diagnosis diagnosis = new Diagnosis();
 
@@ -32,7 +32,7 @@ class LeaderChangeCheckTest {
 
     @Test
     void aFailoverNamesTheCandidatesAndAdvisesToWait() {
-        ClusterView view = Sights.view(null, B);
+        ClusterView view = ClusterViews.view(null, B);
         checks(view).leader(view, Map.of());
         assertThat(diagnosis.text())
                 .contains(
@@ -45,15 +45,15 @@ class LeaderChangeCheckTest {
     @Test
     void aSwitchoverIsNoFailure() {
         ClusterView view =
-                Sights.view("a", A.withState(MemberState.STOPPED), B)
+                ClusterViews.view("a", A.withState(MemberState.STOPPED), B)
                         .withFailover(new FailoverRequest("a", "b", null, null, 1));
         MemberChecks checks = checks(view);
         checks.leader(view, Map.of());
         checks.member(
                 view,
                 "a",
-                new MemberChecks.Said(
-                        Body.empty().put("state", "stopped"), null, "", Instant.EPOCH));
+                new MemberChecks.MemberReport(
+                        JsonBody.empty().put("state", "stopped"), null, "", Instant.EPOCH));
         assertThat(diagnosis.text())
                 .contains("WARN  leader: switchover in progress")
                 .doesNotContain("FAIL");
@@ -61,11 +61,14 @@ class LeaderChangeCheckTest {
 
     @Test
     void aLeaderThatHasJustStoppedAnsweringIsReportedWithItsSuccessor() {
-        ClusterView view = Sights.view("a", A, B);
+        ClusterView view = ClusterViews.view("a", A, B);
         checks(view)
                 .leader(
                         view,
-                        Map.of("a", new MemberChecks.Said(null, null, "timeout", Instant.EPOCH)));
+                        Map.of(
+                                "a",
+                                new MemberChecks.MemberReport(
+                                        null, null, "timeout", Instant.EPOCH)));
         assertThat(diagnosis.text())
                 .contains("if it has failed, a failover follows and b takes over");
     }

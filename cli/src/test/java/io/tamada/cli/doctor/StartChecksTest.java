@@ -2,7 +2,7 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.MemberApi.Answer;
+import io.tamada.command.MemberApi.MemberApiResponse;
 import io.tamada.features.api.Diagnosis;
 import org.junit.jupiter.api.Test;
 
@@ -12,11 +12,11 @@ class StartChecksTest {
     void eachAnswerGetsItsGrade() {
         Diagnosis diagnosis = new Diagnosis();
         StartChecks checks = new StartChecks(diagnosis);
-        checks.report("a", new Answer(200, "{\"problems\":[]}"));
-        checks.report("b", new Answer(200, "{\"problems\":[\"bad key\"]}"));
-        checks.report("c", new Answer(200, "{\"problems\":[],\"error\":\"disk full\"}"));
-        checks.report("d", new Answer(401, "no auth header received"));
-        checks.report("older", new Answer(404, "{\"error\":\"there is nothing\"}"));
+        checks.report("a", new MemberApiResponse(200, "{\"problems\":[]}"));
+        checks.report("b", new MemberApiResponse(200, "{\"problems\":[\"bad key\"]}"));
+        checks.report("c", new MemberApiResponse(200, "{\"problems\":[],\"error\":\"disk full\"}"));
+        checks.report("d", new MemberApiResponse(401, "no auth header received"));
+        checks.report("older", new MemberApiResponse(404, "{\"error\":\"there is nothing\"}"));
         assertThat(diagnosis.text().lines())
                 .containsExactly(
                         "OK    a, next start: the trial start found no problem",

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 final class KnownMembersTest {
 
-    private static final KnownMembers.Entry ONE = entry("db1", "10.0.0.1");
-    private static final KnownMembers.Entry TWO = entry("db2", "10.0.0.2");
+    private static final KnownMembers.KnownMember ONE = entry("db1", "10.0.0.1");
+    private static final KnownMembers.KnownMember TWO = entry("db2", "10.0.0.2");
 
     private final KnownMembers known = new KnownMembers(List.of(ONE, TWO));
 
-    private static KnownMembers.Entry entry(String name, String host) {
-        return new KnownMembers.Entry(
+    private static KnownMembers.KnownMember entry(String name, String host) {
+        return new KnownMembers.KnownMember(
                 new ProxyMember(name, host, 5432, 8008), URI.create("http://" + host + ":8008/"));
     }
 
@@ -34,7 +34,7 @@ final class KnownMembersTest {
 
     @Test
     void aStandbysListAddsMembersButRemovesNone() {
-        KnownMembers.Entry three = entry("db3", "10.0.0.3");
+        KnownMembers.KnownMember three = entry("db3", "10.0.0.3");
 
         known.update(List.of(three), false, Duration.ZERO);
         known.update(List.of(three), false, Duration.ofDays(1));
@@ -44,7 +44,7 @@ final class KnownMembersTest {
 
     @Test
     void aMemberWhoseAddressIsTakenOrHasChangedIsReplacedAtOnce() {
-        List<KnownMembers.Entry> listed =
+        List<KnownMembers.KnownMember> listed =
                 List.of(entry("db1", "10.0.0.9"), entry("db6", "10.0.0.2"));
 
         known.update(listed, true, Duration.ZERO);

@@ -9,7 +9,7 @@ import io.tamada.haproxy.ProxyBackend;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
-import io.tamada.haproxy.RuntimeAnswer;
+import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.haproxy.ServerState;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,13 +95,13 @@ final class MembershipFollowerTest {
 
     @BeforeEach
     void startWithOneMemberAndTwoSlots() throws Exception {
-        ProxySettings.Listen listen;
+        ProxySettings.ProxyListen listen;
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var write = new ServerSocket(0, 1, loopback);
                 var read = new ServerSocket(0, 1, loopback);
                 var statistics = new ServerSocket(0, 1, loopback)) {
             listen =
-                    new ProxySettings.Listen(
+                    new ProxySettings.ProxyListen(
                             "127.0.0.1",
                             write.getLocalPort(),
                             read.getLocalPort(),
@@ -148,7 +148,7 @@ final class MembershipFollowerTest {
                         .redirectOutput(output.toFile())
                         .start();
         haproxy = started;
-        while (runtime().send("show info") instanceof RuntimeAnswer.Failed) {
+        while (runtime().send("show info") instanceof RuntimeResponse.Failed) {
             assertThat(started.waitFor(Duration.ofMillis(20)))
                     .as(Files.readString(output))
                     .isFalse();
@@ -177,7 +177,7 @@ final class MembershipFollowerTest {
     private List<Integer> servedPorts() throws IOException {
         return runtime().servers().stream()
                 .filter(server -> server.backend() == ProxyBackend.PRIMARY)
-                .filter(server -> server.admission() == ServerState.Admission.READY)
+                .filter(server -> server.admission() == ServerState.AdminState.READY)
                 .map(ServerState::port)
                 .toList();
     }

@@ -14,7 +14,7 @@ final class RepeatedLookupTest {
 
     /// @param dns what the name servers know, where they can be reached
     private record Machine(Set<String> dns, Set<String> hosts, boolean reachable)
-            implements RepeatedLookup.Machine {
+            implements RepeatedLookup.NameResolution {
 
         @Override
         public boolean servedByDns(String name) throws NamingException {
@@ -37,7 +37,7 @@ final class RepeatedLookupTest {
 
     private final List<String> warnings = new ArrayList<>();
 
-    private RepeatedLookup.Names names(Machine machine, String... hosts) {
+    private RepeatedLookup.QualifiedNames names(Machine machine, String... hosts) {
         List<ProxyMember> members = new ArrayList<>();
         for (String host : hosts) {
             members.add(new ProxyMember("m" + members.size(), host, 5432, 8008));

@@ -70,9 +70,11 @@ class LocationApiTest {
     @Test
     void everyLieIsOne() throws Exception {
         String truth = get("mypg").body();
-        for (WrongAnswer lie : WrongAnswer.values()) {
-            if (lie != WrongAnswer.NONE && lie != WrongAnswer.STALE && lie != WrongAnswer.SLOW) {
-                api.tell(lie);
+        for (ResponseFault lie : ResponseFault.values()) {
+            if (lie != ResponseFault.NONE
+                    && lie != ResponseFault.STALE
+                    && lie != ResponseFault.SLOW) {
+                api.setFault(lie);
                 HttpResponse<String> told = get("mypg");
                 assertThat(told.statusCode() + told.body()).as("%s", lie).isNotEqualTo(200 + truth);
             }

@@ -36,7 +36,7 @@ class GeneratedConfigTest {
         return ((SettingsResult.Loaded) result).settings();
     }
 
-    private static RunningServer.Facts facts(
+    private static RunningServer.ServerFacts facts(
             String configuration, @Nullable String role, String... more) {
         TreeMap<String, String> settings = new TreeMap<>();
         settings.put("data_directory", "/data");
@@ -51,7 +51,7 @@ class GeneratedConfigTest {
         for (int i = 0; i < more.length; i += 2) {
             settings.put(more[i], more[i + 1]);
         }
-        return new RunningServer.Facts(
+        return new RunningServer.ServerFacts(
                 settings,
                 "/usr/lib/postgresql/15/bin",
                 false,
@@ -64,7 +64,7 @@ class GeneratedConfigTest {
                 true);
     }
 
-    private Map<String, Object> of(RunningServer.Facts facts) {
+    private Map<String, Object> of(RunningServer.ServerFacts facts) {
         return GeneratedConfig.of(
                 facts,
                 Map.of("user", "boss", "password", "p", "sslmode", "require"),

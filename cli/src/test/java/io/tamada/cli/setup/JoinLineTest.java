@@ -39,7 +39,7 @@ class JoinLineTest {
                                 .findFirst()
                                 .orElseThrow();
         Path output = setup.findOption("--output").getValue();
-        NodePlan plan = new Questions(options, environment, null).plan(null, false);
+        NodePlan plan = new SetupPrompts(options, environment, null).plan(null, false);
         NodeDraft draft = NodeDraft.of(plan, NodeConfig.of(plan, root, root), environment, root);
         return new Node(
                 draft.settings(), NodeService.of(output == null ? NodeService.USUAL : output));
@@ -111,7 +111,7 @@ class JoinLineTest {
                                 "--api-password=" + password));
         Node next = paste(first, " --address 10.0.0.2");
 
-        for (Account account : Account.values()) {
+        for (ClusterAccount account : ClusterAccount.values()) {
             assertThat(account.password(first.settings())).isEqualTo(new Secret(password));
             assertThat(account.password(next.settings())).isEqualTo(new Secret(password));
         }
@@ -121,7 +121,8 @@ class JoinLineTest {
     void aValueThatStartsWithAnAtSignIsNotAFileOfArguments() throws Exception {
         Node node = setUp(Map.of(), words("setup --superuser-password @@home --data-dir @@data"));
 
-        assertThat(Account.SUPERUSER.password(node.settings())).isEqualTo(new Secret("@@home"));
+        assertThat(ClusterAccount.SUPERUSER.password(node.settings()))
+                .isEqualTo(new Secret("@@home"));
         assertThat(node.settings().postgresql().dataDirectory()).hasFileName("@@data");
     }
 
@@ -129,7 +130,8 @@ class JoinLineTest {
     void aPasswordThatStartsLikeAShortOptionIsAPassword() throws Exception {
         Node node = setUp(Map.of(), words("setup --superuser-password -hx7Yq"));
 
-        assertThat(Account.SUPERUSER.password(node.settings())).isEqualTo(new Secret("-hx7Yq"));
+        assertThat(ClusterAccount.SUPERUSER.password(node.settings()))
+                .isEqualTo(new Secret("-hx7Yq"));
     }
 
     @Test
@@ -155,7 +157,7 @@ class JoinLineTest {
 
         assertThat(next.etcd3()).isEqualTo(first.settings().etcd3());
         assertThat(next.namespace()).isEqualTo("db");
-        assertThat(Account.REPLICATION.user(next)).isEqualTo("repl");
+        assertThat(ClusterAccount.REPLICATION.user(next)).isEqualTo("repl");
         JoinLine withoutPasswords = new JoinLine(first.settings(), first.service(), false);
         assertThat(withoutPasswords.text()).doesNotContain("s own");
         assertThat(withoutPasswords.requirements().toString()).contains("PATRONI_ETCD3_PASSWORD");

@@ -53,7 +53,7 @@ class PatroniServiceTest {
         return PatroniService.of(
                 patroni.resolve(file),
                 Set.of(0, POSTGRES),
-                new PatroniService.Machine(
+                new PatroniService.HostServices(
                         root.resolve("proc"),
                         (unit, property) -> units.getOrDefault(unit + " " + property, "")),
                 warnings::add);

@@ -3,7 +3,7 @@ package io.tamada.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.decision.RuleId;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,12 +16,12 @@ class StartStepsTest {
 
     private boolean observe(int second, String state, RuleId rule, String because) {
         return steps.observe(
-                Body.parse(
+                JsonBody.parse(
                         """
                         {"members": [{"name": "db1", "state": "starting"}, {"name": "db2", "state": "%s"}],
                          "tamada": {"rule": {"code": "%s", "sentence": "%s", "because": "%s"}}}
                         """
-                                .formatted(state, rule.code(), rule.sentence(), because)),
+                                .formatted(state, rule.code(), rule.message(), because)),
                 Duration.ofSeconds(second));
     }
 

@@ -2,7 +2,7 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.Sights;
+import io.tamada.command.ClusterViews;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ class SwapOrderTest {
     private static final NodeService SERVICE = new NodeService(NodeService.USUAL, "tamada");
 
     private static Member patroni(String name) {
-        return Sights.member(name, MemberRole.REPLICA);
+        return ClusterViews.member(name, MemberRole.REPLICA);
     }
 
     private static Member tamada(String name) {
@@ -22,7 +22,8 @@ class SwapOrderTest {
     }
 
     private static String text(@Nullable String leader, String self, Member... members) {
-        return new SwapOrder("main", Sights.view(leader, members), self).text("patroni", SERVICE);
+        return new SwapOrder("main", ClusterViews.view(leader, members), self)
+                .text("patroni", SERVICE);
     }
 
     @Test
@@ -78,7 +79,7 @@ class SwapOrderTest {
     @Test
     void withoutSystemdTheAgentIsStartedByItsCommand() {
         String text =
-                new SwapOrder("main", Sights.view("a", patroni("a"), patroni("b")), "b")
+                new SwapOrder("main", ClusterViews.view("a", patroni("a"), patroni("b")), "b")
                         .text("patroni", new NodeService(Path.of("/x/db.yml"), null));
 
         assertThat(text)

@@ -2,7 +2,7 @@ package io.tamada.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.Sights;
+import io.tamada.command.ClusterViews;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.membership.EtcdMember;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 class EtcdVotesTest {
 
     private static final ClusterView TWO =
-            Sights.view(
+            ClusterViews.view(
                     "a",
-                    Sights.member("a", MemberRole.PRIMARY),
-                    Sights.member("b", MemberRole.REPLICA));
+                    ClusterViews.member("a", MemberRole.PRIMARY),
+                    ClusterViews.member("b", MemberRole.REPLICA));
     private static final ClusterView ALONE =
-            Sights.view("a", Sights.member("a", MemberRole.PRIMARY));
+            ClusterViews.view("a", ClusterViews.member("a", MemberRole.PRIMARY));
 
     private static EtcdMember member(String name, int id, boolean learner) {
         String url = "http://10.0.0." + id;
@@ -45,31 +45,34 @@ class EtcdVotesTest {
 
     @Test
     void nodesWithFewerThanThreeVotesSayThatOneDeathEndsTheCluster() {
-        assertThat(ofNodes(1, 1, 0).whyNoDeathYet(TWO))
+        assertThat(ofNodes(1, 1, 0).whyNoFailureTolerated(TWO))
                 .isEqualTo("1 member votes in etcd, and three votes are needed");
-        assertThat(ofNodes(2, 0, 0).whyNoDeathYet(TWO)).startsWith("2 members vote in etcd");
-        assertThat(ofNodes(3, 0, 1).whyNoDeathYet(TWO)).isEqualTo("2 of 3 voters in etcd answer");
+        assertThat(ofNodes(2, 0, 0).whyNoFailureTolerated(TWO))
+                .startsWith("2 members vote in etcd");
+        assertThat(ofNodes(3, 0, 1).whyNoFailureTolerated(TWO))
+                .isEqualTo("2 of 3 voters in etcd answer");
     }
 
     @Test
     void withThreeVotesItTakesAStandbyThatStreams() {
         ClusterView copying =
-                Sights.view(
+                ClusterViews.view(
                         "a",
-                        Sights.member("a", MemberRole.PRIMARY),
-                        Sights.member("b", MemberRole.UNINITIALIZED));
-        assertThat(ofNodes(3, 1, 0).whyNoDeathYet(copying)).isEqualTo("no standby streams yet");
-        assertThat(ofNodes(3, 1, 0).whyNoDeathYet(TWO)).isEmpty();
+                        ClusterViews.member("a", MemberRole.PRIMARY),
+                        ClusterViews.member("b", MemberRole.UNINITIALIZED));
+        assertThat(ofNodes(3, 1, 0).whyNoFailureTolerated(copying))
+                .isEqualTo("no standby streams yet");
+        assertThat(ofNodes(3, 1, 0).whyNoFailureTolerated(TWO)).isEmpty();
     }
 
     @Test
     void whoIsAloneAndWhoseEtcdIsRunByOthersIsToldNothing() {
-        assertThat(ofNodes(1, 0, 0).whyNoDeathYet(ALONE)).isEmpty();
+        assertThat(ofNodes(1, 0, 0).whyNoFailureTolerated(ALONE)).isEmpty();
         EtcdVotes others =
                 EtcdVotes.of(
                         new EtcdMembership(
                                 List.of(member("etcd-1", 1, false)), Set.of(1L), List.of()));
         assertThat(others).isEqualTo(new EtcdVotes(1, 1, false, List.of(), false));
-        assertThat(others.whyNoDeathYet(TWO)).isEmpty();
+        assertThat(others.whyNoFailureTolerated(TWO)).isEmpty();
     }
 }

@@ -11,29 +11,29 @@ import org.jspecify.annotations.Nullable;
 /// A parsed dynamic configuration, with errors for the settings that no agent would use as written.
 ///
 /// @param config null if the text is not a JSON object.
-/// @param mistakes a message for each of those settings.
-public record SettingsAsWritten(@Nullable ClusterConfig config, List<String> mistakes) {
+/// @param errors a message for each of those settings.
+public record SettingsAsWritten(@Nullable ClusterConfig config, List<String> errors) {
 
-    private record Wrong(List<String> mistakes) implements Warnings {
+    private record Wrong(List<String> errors) implements Warnings {
 
         @Override
-        public void warn(String sentence) {
-            mistakes.add(sentence);
+        public void warn(String message) {
+            errors.add(message);
         }
 
         @Override
         public void wrong(
                 String document, String setting, String found, String expected, String instead) {
-            mistakes.add("%s is %s, expected %s".formatted(setting, found, expected));
+            errors.add("%s is %s, expected %s".formatted(setting, found, expected));
         }
     }
 
     public static SettingsAsWritten of(String json) {
-        List<String> mistakes = new ArrayList<>();
-        ClusterConfig config = ClusterConfigCodec.decode(Bytes.utf8(json), new Wrong(mistakes));
+        List<String> errors = new ArrayList<>();
+        ClusterConfig config = ClusterConfigCodec.decode(Bytes.utf8(json), new Wrong(errors));
         if (config == null) {
-            mistakes.add("the configuration is not a JSON object");
+            errors.add("the configuration is not a JSON object");
         }
-        return new SettingsAsWritten(config, List.copyOf(mistakes));
+        return new SettingsAsWritten(config, List.copyOf(errors));
     }
 }

@@ -4,14 +4,15 @@ import io.tamada.config.AgentSettings;
 import io.tamada.config.BootstrapSettings;
 import io.tamada.config.Etcd3Settings;
 import io.tamada.config.PostgresqlSettings;
-import io.tamada.config.PostgresqlSettings.Login;
+import io.tamada.config.PostgresqlSettings.DatabaseLogin;
+import io.tamada.config.RestSettings;
 import io.tamada.config.Secret;
 import io.tamada.core.member.MemberProfile;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.postgres.hooks.Scripts;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.rest.RestSettings;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.RestTls;
 import io.tamada.rest.tls.CipherList;
 import java.nio.file.Path;
@@ -61,46 +62,41 @@ public final class SettingsMapping {
     public static PeerTls peers(AgentSettings settings) {
         var ctl = settings.ctl();
         var rest = settings.rest().tls();
-        Path authorities = path(ctl.cacert());
-        if (authorities == null && rest != null) {
-            authorities = path(rest.cafile());
+        Path caFile = path(ctl.cacert());
+        if (caFile == null && rest != null) {
+            caFile = path(rest.cafile());
         }
         var verify = settings.rest().verifyClient();
-        if (ctl.certfile() == null
-                && rest != null
-                && verify != io.tamada.config.RestSettings.VerifyClient.NONE) {
-            boolean isOnlyShown = verify == io.tamada.config.RestSettings.VerifyClient.OPTIONAL;
+        if (ctl.certfile() == null && rest != null && verify != RestSettings.VerifyClient.NONE) {
+            boolean isOnlyShown = verify == RestSettings.VerifyClient.OPTIONAL;
             return new PeerTls(
-                    isOnlyShown ? path(rest.cafile()) : authorities,
+                    isOnlyShown ? path(rest.cafile()) : caFile,
                     path(rest.certfile()),
                     path(rest.keyfile()),
                     reveal(rest.keyfilePassword()),
                     isOnlyShown);
         }
         return new PeerTls(
-                authorities,
-                path(ctl.certfile()),
-                path(ctl.keyfile()),
-                reveal(ctl.keyfilePassword()));
+                caFile, path(ctl.certfile()), path(ctl.keyfile()), reveal(ctl.keyfilePassword()));
     }
 
-    public static EtcdSettings etcd(Etcd3Settings etcd) {
-        return new EtcdSettings(
+    public static EtcdClientSettings etcd(Etcd3Settings etcd) {
+        return new EtcdClientSettings(
                 etcd.hosts(),
                 switch (etcd.protocol()) {
-                    case HTTP -> EtcdSettings.Protocol.HTTP;
-                    case HTTPS -> EtcdSettings.Protocol.HTTPS;
+                    case HTTP -> EtcdClientSettings.EtcdProtocol.HTTP;
+                    case HTTPS -> EtcdClientSettings.EtcdProtocol.HTTPS;
                 },
                 etcd.username(),
                 reveal(etcd.password()),
                 path(etcd.cacert()),
                 path(etcd.cert()),
                 path(etcd.key() == null ? etcd.cert() : etcd.key()),
-                new EtcdSettings.Search(
+                new EtcdClientSettings.EndpointDiscovery(
                         etcd.search().domain(), etcd.search().suffix(), etcd.search().members()));
     }
 
-    public static RestSettings rest(AgentSettings settings, String productVersion) {
+    public static RestServerSettings rest(AgentSettings settings, String productVersion) {
         var rest = settings.rest();
         LinkedHashMap<String, String> headers = new LinkedHashMap<>(rest.httpExtraHeaders());
         if (rest.tls() != null) {
@@ -108,7 +104,7 @@ public final class SettingsMapping {
         }
         String host = rest.listen().host();
         boolean everywhere = host.equals("*") || host.isEmpty();
-        return new RestSettings(
+        return new RestServerSettings(
                 everywhere ? List.of() : List.of(host),
                 rest.listen().port(),
                 rest.tls() == null
@@ -122,18 +118,17 @@ public final class SettingsMapping {
                                         ? List.of()
                                         : CipherList.of(rest.tls().ciphers()).suites(),
                                 switch (rest.verifyClient()) {
-                                    case NONE -> RestTls.VerifyClient.NONE;
-                                    case OPTIONAL -> RestTls.VerifyClient.OPTIONAL;
-                                    case REQUIRED -> RestTls.VerifyClient.REQUIRED;
+                                    case NONE -> RestTls.ClientVerification.NONE;
+                                    case OPTIONAL -> RestTls.ClientVerification.OPTIONAL;
+                                    case REQUIRED -> RestTls.ClientVerification.REQUIRED;
                                 },
                                 settings.tamada().node() != null
                                         && rest.verifyClient()
-                                                != io.tamada.config.RestSettings.VerifyClient
-                                                        .REQUIRED),
+                                                != RestSettings.VerifyClient.REQUIRED),
                 headers,
                 rest.authentication() == null
                         ? null
-                        : new RestSettings.Login(
+                        : new RestServerSettings.BasicAuth(
                                 rest.authentication().username(),
                                 rest.authentication().password().reveal()),
                 rest.allowlist(),
@@ -147,45 +142,45 @@ public final class SettingsMapping {
 
     /// @param live supplies the current settings.
     /// @param binaryDirectory the directory in which the PostgreSQL binaries were found.
-    public static PostgresSettings postgres(Supplier<AgentSettings> live, Path binaryDirectory) {
+    public static InstanceSettings postgres(Supplier<AgentSettings> live, Path binaryDirectory) {
         AgentSettings settings = live.get();
         PostgresqlSettings postgresql = settings.postgresql();
         Path data = postgresql.dataDirectory();
         BootstrapSettings bootstrap = settings.bootstrap();
-        List<PostgresSettings.BootstrapUser> users = new ArrayList<>();
+        List<InstanceSettings.BootstrapUser> users = new ArrayList<>();
         for (BootstrapSettings.User user : bootstrap.users()) {
             users.add(
-                    new PostgresSettings.BootstrapUser(
+                    new InstanceSettings.BootstrapUser(
                             user.name(), reveal(user.password()), user.options()));
         }
         // The file's parameters and pg_hba lines are omitted here, where they would keep their
         // startup values. The HA loop merges them into the dynamic ones in every cycle, so that a
         // reload takes effect.
-        PostgresSettings mapped =
-                PostgresSettings.of(
+        InstanceSettings mapped =
+                InstanceSettings.of(
                                 settings.scope(),
                                 settings.name(),
-                                new PostgresSettings.Listen(
+                                new InstanceSettings.InstanceListen(
                                         String.join(",", postgresql.listen().hosts()),
                                         postgresql.listen().port()),
-                                new PostgresSettings.ConnectAddress(
+                                new InstanceSettings.ConnectAddress(
                                         postgresql.connectAddress().host(),
                                         postgresql.connectAddress().port()),
                                 data,
-                                new PostgresSettings.Binaries(
+                                new InstanceSettings.PostgresBinaries(
                                         binaryDirectory, postgresql.binaryNames()),
                                 () -> reloaded(live.get().postgresql()))
                         // Users who connect through a Unix socket also replicate through it, and
                         // often have no pg_hba line for local replication over TCP.
                         .withLocalAccess(
-                                new PostgresSettings.LocalAccess(
+                                new InstanceSettings.LocalAccess(
                                         postgresql.useUnixSocket(),
                                         postgresql.useUnixSocket()
                                                 || postgresql.useUnixSocketForReplication(),
                                         postgresql.database()))
                         .withInitdbOptions(bootstrap.initdbOptions())
                         .withBootstrap(
-                                new PostgresSettings.Bootstrap(
+                                new InstanceSettings.Bootstrap(
                                         bootstrap.hba(), users, bootstrap.postBootstrap()));
         if (!postgresql.configDirectory().equals(data)) {
             mapped = mapped.withConfigDirectory(postgresql.configDirectory());
@@ -198,9 +193,9 @@ public final class SettingsMapping {
         return settings.postgresql().scripts().with(settings.bootstrap().custom());
     }
 
-    private static PostgresSettings.Reloaded reloaded(PostgresqlSettings postgresql) {
-        return new PostgresSettings.Reloaded(
-                new PostgresSettings.Roles(
+    private static InstanceSettings.Reloaded reloaded(PostgresqlSettings postgresql) {
+        return new InstanceSettings.Reloaded(
+                new InstanceSettings.DatabaseRoles(
                         role(postgresql.superuser(), System.getProperty("user.name")),
                         role(postgresql.replication(), "replicator"),
                         postgresql.rewind() == null
@@ -209,12 +204,12 @@ public final class SettingsMapping {
                 postgresql.baseBackupOptions());
     }
 
-    private static PostgresSettings.Role role(Login login, String absentName) {
+    private static InstanceSettings.DatabaseRole role(DatabaseLogin login, String absentName) {
         SortedMap<String, String> options = new TreeMap<>(login.tls());
         if (login.sslPassword() != null) {
             options.put("sslpassword", login.sslPassword().reveal());
         }
-        return new PostgresSettings.Role(
+        return new InstanceSettings.DatabaseRole(
                 login.username() == null ? absentName : login.username(),
                 reveal(login.password()),
                 options);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.LocalAccess;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,7 +41,7 @@ class SettingsMappingTest {
         return ((SettingsResult.Loaded) result).settings();
     }
 
-    private PostgresSettings postgres(String postgresql) throws Exception {
+    private InstanceSettings postgres(String postgresql) throws Exception {
         AgentSettings settings = settings("", postgresql);
         return SettingsMapping.postgres(() -> settings, Path.of("/bin"));
     }
@@ -69,9 +69,9 @@ class SettingsMappingTest {
 
     @Test
     void theOtherNamesOfProgramsAndThePasswordOfAKeyArriveWhereTheyAreUsed() throws Exception {
-        PostgresSettings postgres = postgres("  bin_name: {pg_rewind: rewind-edb}\n");
-        assertThat(postgres.program("pg_rewind")).isEqualTo(Path.of("/bin/rewind-edb"));
-        assertThat(postgres.program("initdb")).isEqualTo(Path.of("/bin/initdb"));
+        InstanceSettings postgres = postgres("  bin_name: {pg_rewind: rewind-edb}\n");
+        assertThat(postgres.binary("pg_rewind")).isEqualTo(Path.of("/bin/rewind-edb"));
+        assertThat(postgres.binary("initdb")).isEqualTo(Path.of("/bin/initdb"));
         assertThat(postgres.roles().replication().options()).containsEntry("sslpassword", "q");
     }
 

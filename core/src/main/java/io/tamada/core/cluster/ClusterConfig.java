@@ -43,14 +43,14 @@ public record ClusterConfig(
         boolean pause,
         PauseNote pauseNote,
         boolean failsafeMode,
-        Synchronous synchronous,
+        SyncSettings synchronous,
         @Nullable RemoteSource remote,
         Duration storageTimeout,
-        Rejoin rejoin,
-        PoolingSettings pooling,
+        RejoinSettings rejoin,
+        ClusterPoolingSettings pooling,
         boolean restartsInPlace,
         List<String> tlsNames,
-        PostgresPart postgres,
+        PostgresSection postgres,
         String json)
         implements ClusterConfigBuilder.With {
 
@@ -61,11 +61,13 @@ public record ClusterConfig(
     ///     nothing that the leader has not, is cloned again.
     /// @param rebuildLagBytes a standby that stays further behind than this is cloned again; zero
     ///     means that no lag is a reason.
-    /// @param patience how long a start, a clone, a rewind or the receipt of WAL may show no
+    /// @param progressTimeout how long a start, a clone, a rewind or the receipt of WAL may show no
     ///     progress.
-    public record Rejoin(boolean rebuildStandby, long rebuildLagBytes, Duration patience) {
+    public record RejoinSettings(
+            boolean rebuildStandby, long rebuildLagBytes, Duration progressTimeout) {
 
-        public static final Rejoin DEFAULTS = new Rejoin(true, 0, Duration.ofMinutes(5));
+        public static final RejoinSettings DEFAULTS =
+                new RejoinSettings(true, 0, Duration.ofMinutes(5));
     }
 
     /// Settings of synchronous replication, which stand at the top of the dynamic configuration.
@@ -76,13 +78,13 @@ public record ClusterConfig(
     /// @param maximumLagOnSyncnodeBytes `maximum_lag_on_syncnode`: a standby further behind than
     ///     this is not waited for; zero or less means that none is too far behind.
     @RecordBuilder
-    public record Synchronous(
+    public record SyncSettings(
             SynchronousMode mode, boolean strict, int nodeCount, long maximumLagOnSyncnodeBytes)
-            implements ClusterConfigSynchronousBuilder.With {
+            implements ClusterConfigSyncSettingsBuilder.With {
 
-        public static final Synchronous OFF = new Synchronous(SynchronousMode.OFF, false, 1, -1);
+        public static final SyncSettings OFF = new SyncSettings(SynchronousMode.OFF, false, 1, -1);
 
-        public Synchronous {
+        public SyncSettings {
             nodeCount = Math.max(1, nodeCount);
         }
 
@@ -101,7 +103,7 @@ public record ClusterConfig(
     /// @param copiesWithoutLeader whether this member has a way of its own to make a copy while
     ///     nobody leads.
     @RecordBuilder
-    public record PostgresPart(
+    public record PostgresSection(
             boolean usePgRewind,
             boolean useSlots,
             boolean removeDataDirectoryOnRewindFailure,
@@ -112,10 +114,10 @@ public record ClusterConfig(
             SortedMap<String, String> recoveryConf,
             @Nullable String customConf,
             boolean copiesWithoutLeader)
-            implements ClusterConfigPostgresPartBuilder.With {
+            implements ClusterConfigPostgresSectionBuilder.With {
 
-        public static final PostgresPart DEFAULTS =
-                new PostgresPart(
+        public static final PostgresSection DEFAULTS =
+                new PostgresSection(
                         false,
                         true,
                         false,
@@ -127,7 +129,7 @@ public record ClusterConfig(
                         null,
                         false);
 
-        public PostgresPart {
+        public PostgresSection {
             parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
             hba = List.copyOf(hba);
             ident = List.copyOf(ident);
@@ -149,14 +151,14 @@ public record ClusterConfig(
                     false,
                     PauseNote.NONE,
                     false,
-                    Synchronous.OFF,
+                    SyncSettings.OFF,
                     null,
                     Duration.ofSeconds(30),
-                    Rejoin.DEFAULTS,
-                    PoolingSettings.OFF,
+                    RejoinSettings.DEFAULTS,
+                    ClusterPoolingSettings.OFF,
                     false,
                     List.of(),
-                    PostgresPart.DEFAULTS,
+                    PostgresSection.DEFAULTS,
                     "{}");
 
     /// Whether the cluster follows another one.
@@ -173,14 +175,14 @@ public record ClusterConfig(
 
     /// The kinds of members decide how short the times may be.
     public enum MemberKinds {
-        ONLY_TAMADAS,
+        TAMADA_ONLY,
         WITH_PATRONI
     }
 
     /// The lease times in force.
     public LeaseTiming timing(MemberKinds memberKinds) {
         return switch (memberKinds) {
-            case ONLY_TAMADAS -> LeaseTiming.adjusted(ttl, loopWait, retryTimeout);
+            case TAMADA_ONLY -> LeaseTiming.adjusted(ttl, loopWait, retryTimeout);
             case WITH_PATRONI ->
                     LeaseTiming.adjusted(
                             atLeast(PATRONI_MINIMUM_TTL, ttl),

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// @param leader who led when there last was a leader; null when none was seen.
 /// @param leaderConnUrl where that leader's server was reached; null when that is not known.
 /// @param timeline the newest timeline that the cluster is known to have reached.
-/// @param revision a revision that the store has reached, not always the newest; {@link #GONE_BACK}
-///     while what it shows is older than what this member knows.
+/// @param revision a revision that the store has reached, not always the newest; {@link
+///     #REVISION_REGRESSED} while what it shows is older than what this member knows.
 /// @param configJson the dynamic configuration as it was in the store; null when there was none.
 /// @param failsafe whether, and for how long, this member consents to a leader without a store.
-/// @param said what the last leader has said, should somebody delete it from the store.
+/// @param leaderState what the last leader has said, should somebody delete it from the store.
 @RecordBuilder
 public record ClusterRecord(
         @Nullable SystemIdentifier system,
@@ -32,30 +32,33 @@ public record ClusterRecord(
         Timeline timeline,
         long revision,
         @Nullable String configJson,
-        Failsafe failsafe,
-        Said said)
+        RecordedFailsafe failsafe,
+        LastLeaderState leaderState)
         implements ClusterRecordBuilder.With {
 
     /// No store gets there: however much is written to one that was restored from an old snapshot,
     /// and however often this agent is restarted meanwhile, it is not taken for the former one.
-    public static final long GONE_BACK = Long.MAX_VALUE;
+    public static final long REVISION_REGRESSED = Long.MAX_VALUE;
 
     /// By what is judged who may lead after the last leader.
     ///
     /// @param optime how far it had written, at least; zero when that is not known.
     /// @param sync whom its commits waited for; null without synchronous replication.
-    /// @param taken the highest number that a timeline of this cluster may have, also where the
-    ///     store has gone back for good, or a Patroni has led, which tells of one only afterwards.
-    public record Said(Lsn optime, @Nullable SyncState sync, Timeline taken) {
+    /// @param highestTimeline the highest number that a timeline of this cluster may have, also
+    ///     where the store has gone back for good, or a Patroni has led, which tells of one only
+    ///     afterwards.
+    public record LastLeaderState(Lsn optime, @Nullable SyncState sync, Timeline highestTimeline) {
 
-        public static final Said NOTHING = new Said(Lsn.ZERO, null);
+        public static final LastLeaderState EMPTY = new LastLeaderState(Lsn.ZERO, null);
 
-        public Said(Lsn optime, @Nullable SyncState sync) {
+        public LastLeaderState(Lsn optime, @Nullable SyncState sync) {
             this(optime, sync, Timeline.FIRST);
         }
 
-        public Said taking(Timeline number) {
-            return number.isAfter(taken) ? new Said(optime, sync, number) : this;
+        public LastLeaderState withTimeline(Timeline number) {
+            return number.isAfter(highestTimeline)
+                    ? new LastLeaderState(optime, sync, number)
+                    : this;
         }
     }
 
@@ -63,9 +66,9 @@ public record ClusterRecord(
     /// @param ttl how long a consent given under this record lasts.
     /// @param released whether the agent has ended in order with no consent in force; under such a
     ///     record none is given.
-    public record Failsafe(boolean on, Duration ttl, boolean released) {
+    public record RecordedFailsafe(boolean on, Duration ttl, boolean released) {
 
-        public Failsafe(boolean on, Duration ttl) {
+        public RecordedFailsafe(boolean on, Duration ttl) {
             this(on, ttl, false);
         }
 

@@ -110,6 +110,6 @@ public record ClusterView(
                 return ClusterConfig.MemberKinds.WITH_PATRONI;
             }
         }
-        return ClusterConfig.MemberKinds.ONLY_TAMADAS;
+        return ClusterConfig.MemberKinds.TAMADA_ONLY;
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param by who made it, in words; {@link #UNKNOWN} for a change made past this tool.
 /// @param how by which door it came.
 /// @param settings what changed; empty when only something changed that is not shown.
-public record ConfigChange(String at, String by, String how, List<Setting> settings) {
+public record ConfigChange(String at, String by, String how, List<ChangedSetting> settings) {
 
     /// Somebody who did not use this tool, such as patronictl or etcdctl on the key itself.
     public static final String UNKNOWN = "unknown";
@@ -22,7 +22,7 @@ public record ConfigChange(String at, String by, String how, List<Setting> setti
     /// @param path names from the top, with dots between them.
     /// @param from the value before, as JSON, perhaps shortened; null when there was none.
     /// @param to the value after it; null when it was taken away.
-    public record Setting(String path, @Nullable String from, @Nullable String to) {}
+    public record ChangedSetting(String path, @Nullable String from, @Nullable String to) {}
 
     /// Who changes it.
     ///

@@ -21,7 +21,7 @@ public enum EventKind {
     CONFIG_CHANGED,
     COMMAND;
 
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 

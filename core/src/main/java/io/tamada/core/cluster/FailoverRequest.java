@@ -19,17 +19,18 @@ public record FailoverRequest(
         @Nullable String scheduledAt,
         @Nullable Long scheduledEpochMillis,
         long revision,
-        Options options) {
+        FailoverOptions options) {
 
     /// What a request can say beyond Patroni's fields.
     ///
     /// @param allowSlotLoss whether a switchover proceeds without copies of logical slots.
     /// @param formerPrimaryOff the cluster's newest timeline at the moment when the operator
     ///     confirmed that the former primary is off; null without such a confirmation.
-    public record Options(
+    public record FailoverOptions(
             StopOptions stop, boolean allowSlotLoss, @Nullable Timeline formerPrimaryOff) {
 
-        public static final Options NONE = new Options(StopOptions.DEFAULT, false, null);
+        public static final FailoverOptions NONE =
+                new FailoverOptions(StopOptions.DEFAULT, false, null);
     }
 
     /// A request as Patroni writes it.
@@ -39,7 +40,7 @@ public record FailoverRequest(
             @Nullable String scheduledAt,
             @Nullable Long scheduledEpochMillis,
             long revision) {
-        this(leader, candidate, scheduledAt, scheduledEpochMillis, revision, Options.NONE);
+        this(leader, candidate, scheduledAt, scheduledEpochMillis, revision, FailoverOptions.NONE);
     }
 
     /// Whether the request may stay pending for a while, and can therefore be cancelled.

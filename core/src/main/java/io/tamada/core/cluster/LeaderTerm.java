@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// @param began why it took the key.
 /// @param ended why it gave the key up; null while it leads, and for ever when it could not say.
 public record LeaderTerm(
-        MemberName leader, long epoch, int timeline, Turn began, @Nullable Turn ended) {
+        MemberName leader, long epoch, int timeline, Transition began, @Nullable Transition ended) {
 
     /// @param at ISO 8601, by the clock of that leader.
     /// @param rule the code of the rule that said so.
     /// @param because the facts that made it match; empty when the rule says it all.
-    public record Turn(String at, String rule, String sentence, String because) {}
+    public record Transition(String at, String rule, String message, String because) {}
 
-    public LeaderTerm withEnded(Turn turn) {
-        return new LeaderTerm(leader, epoch, timeline, began, turn);
+    public LeaderTerm withEnded(Transition transition) {
+        return new LeaderTerm(leader, epoch, timeline, began, transition);
     }
 }

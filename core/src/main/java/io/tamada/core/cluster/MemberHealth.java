@@ -13,7 +13,7 @@ public final class MemberHealth {
 
     /// @param member null for one that has no key.
     /// @return null when it is well.
-    public static @Nullable String trouble(ClusterView view, @Nullable Member member) {
+    public static @Nullable String problem(ClusterView view, @Nullable Member member) {
         if (member == null) {
             return "its agent has stopped, or cannot reach etcd";
         }
@@ -24,7 +24,7 @@ public final class MemberHealth {
                 view.leader() != null
                         && !member.equals(view.leaderMember())
                         && !member.tags().noStream();
-        return shouldStream && !member.saysThatItStreams() ? "it does not stream" : null;
+        return shouldStream && !member.reportsStreaming() ? "it does not stream" : null;
     }
 
     /// Whether the leader has published a running server that standbys can stream from.
@@ -38,7 +38,7 @@ public final class MemberHealth {
         return member.state() == MemberState.RUNNING
                 && !member.equals(view.leaderMember())
                 && !member.tags().noStream()
-                && !member.saysThatItStreams();
+                && !member.reportsStreaming();
     }
 
     /// Whether the member does not stream because there is no primary to stream from.
@@ -62,6 +62,6 @@ public final class MemberHealth {
         return !member.equals(view.leaderMember())
                 && member.whyNot() == null
                 && !member.tags().neverLeads()
-                && (trouble(view, member) == null || awaitsLeader(view, member));
+                && (problem(view, member) == null || awaitsLeader(view, member));
     }
 }

@@ -4,7 +4,7 @@ import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.time.Monotonic;
@@ -73,7 +73,7 @@ public sealed interface Action {
     /// Asks the other members to acknowledge this leader while the DCS is unreachable. If all of
     /// them do, the write deadline is extended as it is by a confirmed renewal. This step never
     /// fails the plan.
-    record AskFailsafe(FailsafeCall call, SortedMap<String, String> others) implements Action {}
+    record AskFailsafe(FailsafeRequest call, SortedMap<String, String> others) implements Action {}
 
     /// Pauses the poolers, so that pooled clients wait during a planned stop.
     ///

@@ -13,8 +13,8 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
 import java.time.Duration;
@@ -40,8 +40,8 @@ final class BootstrapRules {
 
     static Decision unusable(Observation seen, String reason) {
         boolean stopHasFailed =
-                seen.postgres().operation() instanceof Operation.Failed failed
-                        && failed.kind() == Operation.Kind.STOP;
+                seen.postgres().task() instanceof ServerTask.Failed failed
+                        && failed.kind() == ServerTask.TaskKind.STOP;
         boolean led = seen.lease() instanceof LeaderLease.Held;
         if (seen.postgres().mayBePrimary() && !led && !stopHasFailed) {
             return stopFirst(seen, RuleId.UNUSABLE_DIRECTORY, reason);
@@ -77,8 +77,8 @@ final class BootstrapRules {
         if (seen.lease() instanceof LeaderLease.Held && !seen.postgres().mayBePrimary()) {
             plan.add(new Action.ReleaseLease(reason));
         }
-        plan.add(new Action.Exit(1, rule.sentence() + ": " + reason));
-        return new Decision(rule, reason, plan, Plans.AT_ONCE);
+        plan.add(new Action.Exit(1, rule.message() + ": " + reason));
+        return new Decision(rule, reason, plan, Plans.NO_DELAY);
     }
 
     static Decision withoutData(Observation seen, ClusterView view, DataDirectory directory) {
@@ -94,12 +94,12 @@ final class BootstrapRules {
                     RuleId.LEADER_WITHOUT_DATA,
                     "",
                     List.of(
-                            new Action.ReleaseLease(RuleId.LEADER_WITHOUT_DATA.sentence()),
+                            new Action.ReleaseLease(RuleId.LEADER_WITHOUT_DATA.message()),
                             new Action.PublishMember(Plans.self(seen))),
-                    Plans.AT_ONCE);
+                    Plans.NO_DELAY);
         }
         return switch (view.initialization()) {
-            case Initialization.Absent() -> nobodyHasBegun(seen, view, directory);
+            case Initialization.Absent() -> notInitialized(seen, view, directory);
             case Initialization.InProgress _ ->
                     seen.holdsInitialization()
                             ? initdb(seen, view, directory)
@@ -111,11 +111,11 @@ final class BootstrapRules {
     /// Returns the members that have not confirmed that they have no data. The members considered
     /// are those of the recorded cluster. If the DCS lost its state before a cluster was recorded,
     /// they are the members that were seen in the DCS.
-    static SortedSet<String> silent(Observation seen) {
+    static SortedSet<String> notResponding(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
         SortedSet<String> silent = new TreeSet<>();
         if (record != null
-                && (record.system() != null || seen.knowledge().doubt().since() != null)) {
+                && (record.system() != null || seen.knowledge().suspicion().since() != null)) {
             silent.addAll(record.members().keySet());
         }
         silent.remove(seen.self().name().value());
@@ -131,7 +131,7 @@ final class BootstrapRules {
         return silent;
     }
 
-    private static Decision nobodyHasBegun(
+    private static Decision notInitialized(
             Observation seen, ClusterView view, DataDirectory directory) {
         Member withData = runningWithData(seen, view);
         if (view.leader() != null || withData != null) {
@@ -139,7 +139,7 @@ final class BootstrapRules {
                     withData == null ? "" : withData.name() + " has data and will say whose";
             return awaitsLeader(seen, because);
         }
-        SortedSet<String> silent = silent(seen);
+        SortedSet<String> silent = notResponding(seen);
         if (!silent.isEmpty()) {
             return waiting(
                     seen,
@@ -169,8 +169,8 @@ final class BootstrapRules {
                     "an interrupted %s is here; if a backup was restored over it, remove DATA_DIR.tamada/%s.unfinished"
                             .formatted(operation, operation));
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed
-                && isMaking(failed.kind())) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed
+                && isInitializing(failed.kind())) {
             if (failed.attempt() >= INITDB_ATTEMPTS) {
                 return new Decision(
                         RuleId.BOOTSTRAP_FAILED,
@@ -178,10 +178,10 @@ final class BootstrapRules {
                         List.of(
                                 new Action.Exit(
                                         1,
-                                        RuleId.BOOTSTRAP_FAILED.sentence()
+                                        RuleId.BOOTSTRAP_FAILED.message()
                                                 + ": "
                                                 + failed.reason())),
-                        Plans.AT_ONCE);
+                        Plans.NO_DELAY);
             }
             var left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
@@ -196,7 +196,7 @@ final class BootstrapRules {
                 RuleId.BOOTSTRAP_CLAIM,
                 "",
                 Plans.alive(seen, new Action.ClaimInitialization()),
-                Plans.AT_ONCE);
+                Plans.NO_DELAY);
     }
 
     /// Returns another member that has data, whether or not its server is running, or null. If such
@@ -235,10 +235,10 @@ final class BootstrapRules {
                     RuleId.BOOTSTRAP_FAILED,
                     overtaken,
                     Plans.alive(seen, new Action.AbandonInitialization()),
-                    Plans.AT_ONCE);
+                    Plans.NO_DELAY);
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed
-                && isMaking(failed.kind())
+        if (seen.postgres().task() instanceof ServerTask.Failed failed
+                && isInitializing(failed.kind())
                 && (failed.attempt() >= INITDB_ATTEMPTS
                         || !Plans.backOffLeft(seen, failed).isZero())) {
             // Another member may succeed, so the claim is released while this member backs off or
@@ -247,7 +247,7 @@ final class BootstrapRules {
                     RuleId.BOOTSTRAP_FAILED,
                     failed.reason(),
                     Plans.alive(seen, new Action.AbandonInitialization()),
-                    Plans.AT_ONCE);
+                    Plans.NO_DELAY);
         }
         if (seen.config().remote() != null) {
             return fromRemote(seen, seen.config().remote());
@@ -261,8 +261,8 @@ final class BootstrapRules {
 
     /// Returns whether the operation creates the first instance of a cluster, either with initdb or
     /// by cloning a server of the remote cluster.
-    private static boolean isMaking(Operation.Kind kind) {
-        return kind == Operation.Kind.INITDB || kind == Operation.Kind.CLONE;
+    private static boolean isInitializing(ServerTask.TaskKind kind) {
+        return kind == ServerTask.TaskKind.INITDB || kind == ServerTask.TaskKind.CLONE;
     }
 
     private static Decision fromRemote(Observation seen, RemoteSource remote) {
@@ -313,16 +313,16 @@ final class BootstrapRules {
         if (upstream == null) {
             return awaitsLeader(seen, "the leader's conn_url cannot be read: " + leader.connUrl());
         }
-        if (halfRewound && RejoinRules.isRewindSpent(seen, leader)) {
+        if (halfRewound && RejoinRules.areRewindsExhausted(seen, leader)) {
             Decision spent =
                     seen.config().postgres().removeDataDirectoryOnRewindFailure()
-                            ? CopyPlan.replace(seen, view, leader, RuleId.RECLONE_DIVERGED, "")
-                            : RejoinRules.spent(seen);
+                            ? ClonePlan.replace(seen, view, leader, RuleId.RECLONE_DIVERGED, "")
+                            : RejoinRules.rewindsExhausted(seen);
             if (spent != null) {
                 return spent;
             }
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             var left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 return new Decision(
@@ -336,21 +336,21 @@ final class BootstrapRules {
         if (halfRewound) {
             return continueRewind(seen, leader, upstream);
         }
-        String counts = CopyPlan.whyCounts(seen, view);
+        String counts = ClonePlan.whyCounts(seen, view);
         if (counts != null) {
             return waiting(seen, RuleId.RECLONE_WAITS, counts).rejoining(seen, RejoinStep.RECLONE);
         }
-        Member source = CopyPlan.source(seen, view, leader);
+        Member source = ClonePlan.source(seen, view, leader);
         Upstream at = Upstream.ofConnUrl(source.connUrl());
-        Upstream slotOn = CopyPlan.slotOn(seen, view, leader);
+        Upstream slotOn = ClonePlan.slotOn(seen, view, leader);
         return at == null || source.equals(leader)
-                ? begin(
+                ? initialize(
                         seen,
                         RejoinStep.RECLONE,
                         RuleId.CLONE_FROM_LEADER,
                         leader,
                         new PostgresCommand.Clone(leader.name(), upstream, slotOn))
-                : begin(
+                : initialize(
                         seen,
                         RejoinStep.RECLONE,
                         RuleId.CLONE_FROM_STANDBY,
@@ -364,7 +364,8 @@ final class BootstrapRules {
     /// could still be elected on the assumption that it has them.
     private static Decision copyWithoutLeader(Observation seen, ClusterView view) {
         boolean led = view.sync() != null && view.sync().isLeader(seen.self().name());
-        if (seen.config().synchronous().isOn() && (led || CopyPlan.whyCounts(seen, view) != null)) {
+        if (seen.config().synchronous().isOn()
+                && (led || ClonePlan.whyCounts(seen, view) != null)) {
             return awaitsLeader(
                     seen,
                     "it is recorded as %s (etcd key 'sync'), and a copy made without a leader may lack"
@@ -375,7 +376,7 @@ final class BootstrapRules {
                             + " what it had acknowledged; to give that up, turn synchronous_mode"
                             + " off");
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 return new Decision(
@@ -399,7 +400,7 @@ final class BootstrapRules {
                     RuleId.REJOIN_AWAITS_LEADER,
                     leader.name() + " has not finished its first checkpoint since promotion");
         }
-        return begin(
+        return initialize(
                 seen,
                 RejoinStep.REWIND,
                 RuleId.REWIND_NEEDED,
@@ -407,7 +408,7 @@ final class BootstrapRules {
                 new PostgresCommand.Rewind(leader.name(), RejoinRules.primary(seen, upstream)));
     }
 
-    private static Decision begin(
+    private static Decision initialize(
             Observation seen,
             RejoinStep step,
             RuleId rule,

@@ -12,18 +12,17 @@ public final class Decider {
         // Three additions apply whichever rule matched. Slots are maintained if the server keeps
         // running unchanged, failing storage is checked sooner, and the rebuild lock is released if
         // it is no longer needed.
-        decision = SlotRules.besides(seen, decision);
+        decision = SlotRules.addTo(seen, decision);
         decision = StorageRules.watchful(seen, decision);
-        return RebuildTurn.settle(seen, decision);
+        return RebuildLockPlans.settle(seen, decision);
     }
 
     private static Decision byRule(Observation seen) {
         return switch (Situation.of(seen)) {
             case Situation.ShuttingDown() -> ShutdownRules.decide(seen);
-            case Situation.StoreSilent() -> StoreRules.decide(seen);
+            case Situation.DcsUnreachable() -> DcsOutageRules.decide(seen);
             case Situation.Paused paused -> MaintenanceRules.decide(seen, paused.view());
-            case Situation.OperationUnderWay underWay ->
-                    OperationRules.decide(seen, underWay.operation());
+            case Situation.TaskRunning underWay -> ServerTaskRules.decide(seen, underWay.task());
             case Situation.DirectoryUnusable unusable ->
                     BootstrapRules.unusable(seen, unusable.reason());
             case Situation.ForeignSystem foreign ->
@@ -31,8 +30,8 @@ public final class Decider {
             case Situation.WithoutData without ->
                     BootstrapRules.withoutData(seen, without.view(), without.directory());
             case Situation.Leading leading -> LeaseHolderRules.decide(seen, leading);
-            case Situation.LeaseOfFormerLife former ->
-                    LeaseHolderRules.formerLife(seen, former.view());
+            case Situation.LeaseOfPreviousRun former ->
+                    LeaseHolderRules.previousRun(seen, former.view());
             case Situation.Following following -> StandbyRules.decide(seen, following);
             case Situation.Leaderless leaderless -> LeaderlessRules.decide(seen, leaderless);
         };

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param because the facts that made the rule match, as text for operators; empty if the rule's
 ///     own message is sufficient.
-/// @param usual whether the server keeps running unchanged, in which case its slots are also
+/// @param routine whether the server keeps running unchanged, in which case its slots are also
 ///     maintained.
 @RecordBuilder
 public record Decision(
@@ -21,8 +21,8 @@ public record Decision(
         String because,
         List<Action> plan,
         Duration nextTick,
-        List<Remember> remember,
-        boolean usual)
+        List<MemoryUpdate> remember,
+        boolean routine)
         implements DecisionBuilder.With {
 
     public Decision {
@@ -34,12 +34,12 @@ public record Decision(
         this(rule, because, plan, nextTick, List.of(), false);
     }
 
-    Decision asUsual() {
-        return withUsual(true);
+    Decision asRoutine() {
+        return withRoutine(true);
     }
 
-    Decision remembering(Remember more) {
-        List<Remember> all = new ArrayList<>(remember);
+    Decision remembering(MemoryUpdate more) {
+        List<MemoryUpdate> all = new ArrayList<>(remember);
         all.add(more);
         return withRemember(all);
     }
@@ -50,7 +50,7 @@ public record Decision(
         return step == null
                 ? this
                 : remembering(
-                        new Remember.Rejoin(
+                        new MemoryUpdate.Rejoin(
                                 new RejoinNote(step, RejoinTracker.attempt(seen), because)));
     }
 
@@ -60,7 +60,7 @@ public record Decision(
         return withPlan(longer);
     }
 
-    Decision within(Duration limit) {
+    Decision nextTickWithin(Duration limit) {
         return withNextTick(Plans.shorter(nextTick, limit));
     }
 }

@@ -1,11 +1,11 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.slot.SlotPlan;
+import io.tamada.core.time.DurationFraction;
 import io.tamada.core.time.Monotonic;
-import io.tamada.core.time.Part;
 import io.tamada.core.wal.Lsn;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,14 +30,16 @@ final class FailsafePlans {
     /// or if the last confirmed renewal or round is still recent.
     static @Nullable Action round(Observation seen) {
         Monotonic since = seen.knowledge().leaderSince();
-        boolean due = since == null || Plans.passed(seen, since, Part.half(Plans.loopWait(seen)));
+        boolean due =
+                since == null
+                        || Plans.passed(seen, since, DurationFraction.half(Plans.loopWait(seen)));
         if (!due || !isPossible(seen)) {
             return null;
         }
         SortedMap<String, String> others = new TreeMap<>(seen.knowledge().voters());
         others.remove(seen.self().name().value());
         return new Action.AskFailsafe(
-                new FailsafeCall(
+                new FailsafeRequest(
                         seen.self().name(),
                         seen.self().connUrl(),
                         seen.self().apiUrl(),

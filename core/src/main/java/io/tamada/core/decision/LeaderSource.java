@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param history the timeline history from the DCS, or the history that the leader's server
 ///     reported.
-/// @param told whether the history came from the leader's server.
+/// @param fromServer whether the history came from the leader's server.
 record LeaderSource(
         String name,
         @Nullable Member member,
         @Nullable Upstream upstream,
         @Nullable Timeline timeline,
         TimelineHistory history,
-        boolean told,
+        boolean fromServer,
         ClusterView view) {
 
     static LeaderSource of(Observation seen, Situation.Following following) {
@@ -41,7 +41,7 @@ record LeaderSource(
                         && member.timeline() != null;
         Upstream upstream = ready && member != null ? Upstream.ofConnUrl(member.connUrl()) : null;
         Timeline timeline = ready && member != null ? member.timeline() : null;
-        TimelineHistory told = told(seen, upstream, timeline);
+        TimelineHistory told = fromServer(seen, upstream, timeline);
         return new LeaderSource(
                 following.leader().name().value(),
                 member,
@@ -54,17 +54,17 @@ record LeaderSource(
 
     /// Returns the history that the leader's server reported for the timeline in its member record.
     /// Returns null if the server was not queried, or if it reported another timeline.
-    private static @Nullable TimelineHistory told(
+    private static @Nullable TimelineHistory fromServer(
             Observation seen, @Nullable Upstream upstream, @Nullable Timeline timeline) {
-        RecoveryProgress.Told told = seen.postgres().recoveryProgress().leader();
-        if (told == null
+        RecoveryProgress.TimelineResponse published = seen.postgres().recoveryProgress().leader();
+        if (published == null
                 || timeline == null
-                || !told.server().equals(upstream)
-                || !timeline.equals(told.answer().timeline())) {
+                || !published.server().equals(upstream)
+                || !timeline.equals(published.answer().timeline())) {
             return null;
         }
         List<TimelineHistory.Entry> complete =
-                HistoryRecord.complete(told.answer().history(), timeline);
+                HistoryRecord.complete(published.answer().history(), timeline);
         return complete == null ? null : new TimelineHistory(complete);
     }
 
@@ -72,7 +72,7 @@ record LeaderSource(
     /// shows whether the local data has diverged in cases where the DCS cannot, because the
     /// `history` key is not written yet or no longer reaches back far enough.
     List<Action> asked(Observation seen) {
-        return told || upstream == null
+        return fromServer || upstream == null
                 ? Plans.alive(seen)
                 : Plans.alive(seen, Plans.instance(new PostgresCommand.AskTimeline(upstream)));
     }
@@ -80,8 +80,8 @@ record LeaderSource(
     /// Returns whether the leader's server responds but gives this agent no usable timeline.
     /// Streaming may still work, because libpq may support an authentication method that the
     /// agent's driver does not.
-    boolean isMute(Observation seen) {
-        RecoveryProgress.Told answer = seen.postgres().recoveryProgress().leader();
+    boolean isUnresponsive(Observation seen) {
+        RecoveryProgress.TimelineResponse answer = seen.postgres().recoveryProgress().leader();
         return answer != null
                 && answer.server().equals(upstream)
                 && answer.answer().answers()
@@ -90,25 +90,25 @@ record LeaderSource(
 
     /// Returns the member to stream from, which is the leader unless the `replicatefrom` tag names
     /// another member. With the `nostream` tag, the target has no upstream.
-    Target target(Observation seen) {
+    FollowTarget target(Observation seen) {
         if (seen.self().tags().noStream()) {
-            return new Target(name, null);
+            return new FollowTarget(name, null);
         }
         if (member == null) {
-            return new Target(name, upstream);
+            return new FollowTarget(name, upstream);
         }
         Member source =
                 SourceChoice.ofReplication(
                         seen.self().name(), seen.self().tags().replicateFrom(), view, member);
         return source.name().equals(member.name())
-                ? new Target(name, upstream)
-                : new Target(source.name().value(), Upstream.ofConnUrl(source.connUrl()));
+                ? new FollowTarget(name, upstream)
+                : new FollowTarget(source.name().value(), Upstream.ofConnUrl(source.connUrl()));
     }
 
     /// The member that this standby follows.
     ///
     /// @param upstream the server to connect to; null if this member does not stream.
-    record Target(String name, @Nullable Upstream upstream) {
+    record FollowTarget(String name, @Nullable Upstream upstream) {
 
         RuleId pointing(LeaderSource leader) {
             if (upstream == null) {

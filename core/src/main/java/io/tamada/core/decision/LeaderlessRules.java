@@ -6,17 +6,17 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.failover.LeaderRace;
 import io.tamada.core.failover.PeerReport;
-import io.tamada.core.failover.StaleStoreCheck;
-import io.tamada.core.failsafe.FailsafeBoard.Promise;
+import io.tamada.core.failover.StaleDcsCheck;
+import io.tamada.core.failsafe.FailsafeState.Acknowledgement;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.DataDirectory.Backup;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
@@ -31,7 +31,7 @@ final class LeaderlessRules {
 
     /// The polling interval of members that are not eligible. The DCS watch wakes them earlier when
     /// the race is decided.
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final String REPAIRS_FIRST = "a primary that still runs may repair it first";
 
@@ -55,22 +55,22 @@ final class LeaderlessRules {
                     RuleId.BOOTSTRAP_FAILED,
                     "this member has data already",
                     Plans.alive(seen, new Action.AbandonInitialization()),
-                    Plans.AT_ONCE);
+                    Plans.NO_DELAY);
         }
         return switch (seen.postgres().process()) {
             case ServerProcess.Answering(ServerStatus status) ->
                     status.inRecovery()
                             ? standby(seen, situation, status)
                             : primary(seen, view, status);
-            case ServerProcess.NotAnswering _ -> silent(seen);
+            case ServerProcess.NotAnswering _ -> notResponding(seen);
             case ServerProcess.Down _ -> down(seen, situation);
         };
     }
 
-    private static Decision silent(Observation seen) {
+    private static Decision notResponding(Observation seen) {
         if (!seen.postgres().mayBePrimary()) {
             return StandbyStall.isStalled(seen)
-                    ? OperationRules.formerStartStalled(seen)
+                    ? ServerTaskRules.formerStartStalled(seen)
                     : waiting(seen, RuleId.RACE_SERVER_NOT_READY, "");
         }
         // The postmaster is hung, or is about to start as a primary. Its sessions may write, while
@@ -109,7 +109,7 @@ final class LeaderlessRules {
     /// a later leader is on that leader's timeline.
     static @Nullable String whyPrimaryMayNotContinue(
             Observation seen, ClusterView view, ServerStatus status) {
-        if (seen.knowledge().doubt().since() != null) {
+        if (seen.knowledge().suspicion().since() != null) {
             ClusterRecord record = seen.knowledge().record();
             if (record != null && status.timeline().isBefore(record.timeline())) {
                 return "its timeline %s is behind %s, which the cluster had reached before the store went back"
@@ -155,7 +155,7 @@ final class LeaderlessRules {
             // server could not be promoted either.
             return Plans.stop(seen, RuleId.START_WITHOUT_LEADER, waits + ": stopping it first");
         }
-        String consented = whyConsented(seen);
+        String consented = whyFailsafeAcknowledged(seen);
         if (consented != null) {
             return waiting(seen, RuleId.RACE_CONSENTED, consented);
         }
@@ -165,7 +165,7 @@ final class LeaderlessRules {
         if (requested != null) {
             return requested;
         }
-        String doubt = unfit == null ? whyDoubted(seen, situation.view(), status) : null;
+        String doubt = unfit == null ? whyDcsSuspect(seen, situation.view(), status) : null;
         if (doubt != null) {
             return waiting(seen, RuleId.RACE_STORE_DOUBTED, doubt);
         }
@@ -177,8 +177,8 @@ final class LeaderlessRules {
 
     /// Returns why a failsafe acknowledgement keeps this member out of the leader race, or null if
     /// none does.
-    static @Nullable String whyConsented(Observation seen) {
-        Promise promise = seen.knowledge().promise();
+    static @Nullable String whyFailsafeAcknowledged(Observation seen) {
+        Acknowledgement promise = seen.knowledge().acknowledgement();
         if (promise != null) {
             return promise.leader() + " leads without a store; it has consented to that";
         }
@@ -195,9 +195,9 @@ final class LeaderlessRules {
         if (barred != null && seen.now().isBefore(barred)) {
             return "it has just handed over because it could not start or promote its server";
         }
-        String trouble = seen.postgres().storage().whyNoPrimary();
-        if (trouble != null) {
-            return trouble;
+        String problem = seen.postgres().storage().whyNoPrimary();
+        if (problem != null) {
+            return problem;
         }
         String running = whyPrimaryMayRun(seen, view);
         return running == null
@@ -228,7 +228,7 @@ final class LeaderlessRules {
         boolean isBegun = claimed != null && claimed.isAfter(view.history().current());
         for (Member member : view.members()) {
             boolean led = isBegun || (record != null && member.name().equals(record.leader()));
-            Boolean says = saysItIsPrimary(seen, member.name());
+            Boolean says = reportsPrimary(seen, member.name());
             if (member.isTamada()
                     && !member.name().equals(seen.self().name())
                     && (says == null ? mayRunAsPrimary(member, led) : says)) {
@@ -256,7 +256,7 @@ final class LeaderlessRules {
 
     /// Returns whether the member reported that it runs as a primary, or null if it did not
     /// respond.
-    private static @Nullable Boolean saysItIsPrimary(Observation seen, MemberName name) {
+    private static @Nullable Boolean reportsPrimary(Observation seen, MemberName name) {
         for (PeerReport peer : seen.peers()) {
             if (peer instanceof PeerReport.Answered answered && answered.name().equals(name)) {
                 return answered.runsAsPrimary();
@@ -270,16 +270,16 @@ final class LeaderlessRules {
     /// A DCS that was wiped or restored proves nothing about which member is eligible. A primary
     /// that is still running gets time to repair the DCS first. After that, a majority of the
     /// recorded members must be reachable so that their positions can be compared.
-    private static @Nullable String whyDoubted(
+    private static @Nullable String whyDcsSuspect(
             Observation seen, ClusterView view, ServerStatus status) {
         ClusterRecord record = seen.knowledge().record();
-        StaleStoreCheck doubt = seen.knowledge().doubt().kind();
-        Monotonic since = seen.knowledge().doubt().since();
-        if (doubt == StaleStoreCheck.NONE || record == null) {
+        StaleDcsCheck doubt = seen.knowledge().suspicion().kind();
+        Monotonic since = seen.knowledge().suspicion().since();
+        if (doubt == StaleDcsCheck.NONE || record == null) {
             return null;
         }
         String what =
-                doubt != StaleStoreCheck.OUTDATED
+                doubt != StaleDcsCheck.OUTDATED
                         ? "the store has lost its record of the cluster"
                         : "the store is older than what this member knows: revision %d and timeline %s, not %s"
                                 .formatted(
@@ -291,10 +291,10 @@ final class LeaderlessRules {
             return what + "; " + early;
         }
         String few =
-                StaleStoreCheck.whyTooFew(
+                StaleDcsCheck.whyTooFew(
                         record, seen.self().name(), seen.peers(), seen.config().synchronous());
         if (few == null) {
-            few = StaleStoreCheck.whyBehindBarred(status, seen.peers(), seen.config());
+            few = StaleDcsCheck.whyBehindBarred(status, seen.peers(), seen.config());
         }
         return few == null
                 ? null
@@ -310,7 +310,7 @@ final class LeaderlessRules {
     /// after that time, or if the DCS is not stale.
     static @Nullable String whyTooEarly(Observation seen) {
         ClusterRecord record = seen.knowledge().record();
-        Monotonic since = seen.knowledge().doubt().since();
+        Monotonic since = seen.knowledge().suspicion().since();
         if (since == null || record == null) {
             return null;
         }
@@ -321,7 +321,7 @@ final class LeaderlessRules {
 
     private static @Nullable String whyNot(
             Observation seen, Situation.Leaderless situation, ServerStatus status) {
-        Memory memory = seen.memory();
+        LoopMemory memory = seen.memory();
         if (situation.view().initialization() instanceof Initialization.Absent) {
             if (!situation.data().knownHere() && seen.config().remote() == null) {
                 return "it is a standby of an unknown primary, and no record says that this agent"
@@ -363,7 +363,7 @@ final class LeaderlessRules {
                             RuleId.BOOTSTRAP_FAILED,
                             withData.name() + " has data, and will say of which cluster",
                             Plans.alive(seen, new Action.AbandonInitialization()),
-                            Plans.AT_ONCE);
+                            Plans.NO_DELAY);
         }
         boolean isNew = situation.view().initialization() instanceof Initialization.Absent;
         boolean isBackup = data.becomesPrimary();
@@ -392,7 +392,7 @@ final class LeaderlessRules {
                             + " cluster exists: it follows the next leader. To begin the cluster"
                             + " anew from that point, remove it from etcd first (tamada remove)");
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 return waiting(
@@ -401,7 +401,7 @@ final class LeaderlessRules {
                         "the last attempt failed: " + failed.reason());
             }
         }
-        Decision othersFirst = HandOverRules.othersFirst(seen, situation.view());
+        Decision othersFirst = StepDownRules.othersFirst(seen, situation.view());
         if (othersFirst != null) {
             return othersFirst;
         }
@@ -409,7 +409,7 @@ final class LeaderlessRules {
                 RuleId.START_WITHOUT_LEADER,
                 "",
                 Plans.alive(seen, Plans.instance(new PostgresCommand.StartAsStandby(null))),
-                Plans.shorter(Plans.loopWait(seen), LOOK_AGAIN));
+                Plans.shorter(Plans.loopWait(seen), POLL_INTERVAL));
     }
 
     /// Returns why a restored backup must not bootstrap the cluster: it may be older than the data
@@ -420,8 +420,8 @@ final class LeaderlessRules {
         if (running != null) {
             return running.name() + " has data, and will say of which cluster";
         }
-        SortedSet<String> silent = BootstrapRules.silent(seen);
-        return silent.isEmpty() || seen.knowledge().doubt().kind() == StaleStoreCheck.REMOVED
+        SortedSet<String> silent = BootstrapRules.notResponding(seen);
+        return silent.isEmpty() || seen.knowledge().suspicion().kind() == StaleDcsCheck.REMOVED
                 ? null
                 : "a backup is here, and it is not known whether %s still has newer data; to begin a new cluster from the backup, remove DATA_DIR.tamada"
                         .formatted(String.join(", ", silent));
@@ -442,11 +442,14 @@ final class LeaderlessRules {
                 rule,
                 because,
                 List.of(new Action.AcquireLease(), new Action.PublishMember(Plans.self(seen))),
-                Plans.AT_ONCE);
+                Plans.NO_DELAY);
     }
 
     private static Decision waiting(Observation seen, RuleId rule, String because) {
         return new Decision(
-                rule, because, Plans.alive(seen), Plans.shorter(Plans.loopWait(seen), LOOK_AGAIN));
+                rule,
+                because,
+                Plans.alive(seen),
+                Plans.shorter(Plans.loopWait(seen), POLL_INTERVAL));
     }
 }

@@ -14,13 +14,13 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
+import io.tamada.core.time.DurationFraction;
 import io.tamada.core.time.Monotonic;
-import io.tamada.core.time.Part;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import java.time.Duration;
@@ -46,7 +46,7 @@ final class LeaseHolderRules {
     private static final int UNKNOWN_PROMOTIONS = 10;
 
     /// Whether the database roles that the cluster needs exist already or still have to be created.
-    enum Roles {
+    enum RoleProvisioning {
         PROVIDED,
         WANTED
     }
@@ -61,7 +61,7 @@ final class LeaseHolderRules {
         if (isTooLate(seen, leading.mayWriteUntil())) {
             return tooLate(seen);
         }
-        if (seen.fencing().isGoneForGood(seen.now(), Plans.loopWait(seen))) {
+        if (seen.fencing().isPermanentlyMissing(seen.now(), Plans.loopWait(seen))) {
             return stepDown(seen);
         }
         Decision storage = StorageRules.decide(seen, leading.view());
@@ -72,34 +72,36 @@ final class LeaseHolderRules {
         if (logins != null) {
             return logins;
         }
-        Monotonic shut = seen.postgres().isPrimary() ? seen.postgres().shutSince() : null;
-        return shut == null ? byServer(seen, leading) : whileShut(seen, leading, shut);
+        Monotonic shut = seen.postgres().isPrimary() ? seen.postgres().refusingSince() : null;
+        return shut == null
+                ? byServer(seen, leading)
+                : whileConnectionsBlocked(seen, leading, shut);
     }
 
     /// Handles a primary that serves its existing sessions but accepts no new connections. Its
     /// postmaster is hung and would not react to a clean shutdown, so it is stopped in immediate
     /// mode after one `ttl`. If no member can take over, the server is then restarted in place.
-    private static Decision whileShut(
+    private static Decision whileConnectionsBlocked(
             Observation seen, Situation.Leading leading, Monotonic since) {
         Duration left = seen.timing().ttl().minus(since.until(seen.now()));
         if (left.isPositive()) {
-            return byServer(seen, leading).within(left);
+            return byServer(seen, leading).nextTickWithin(left);
         }
-        return makesRoom(
+        return yieldLeadership(
                 seen,
                 RuleId.LEADER_SHUT,
                 "for %d s, and it is not full".formatted(since.until(seen.now()).toSeconds()));
     }
 
     /// Stops the server in immediate mode so that another member can become the leader.
-    static Decision makesRoom(Observation seen, RuleId rule, String because) {
+    static Decision yieldLeadership(Observation seen, RuleId rule, String because) {
         return new Decision(
                         rule,
                         because,
                         Plans.alive(
                                 seen, Plans.instance(new PostgresCommand.Stop(StopMode.IMMEDIATE))),
                         Plans.SOON)
-                .remembering(new Remember.MadeRoom());
+                .remembering(new MemoryUpdate.Yielded());
     }
 
     private static Decision byServer(Observation seen, Situation.Leading leading) {
@@ -111,8 +113,8 @@ final class LeaseHolderRules {
                     status.inRecovery()
                             ? promote(seen, leading.view(), leading.data(), status)
                             : lead(seen, leading.view(), leading.data(), status);
-            case ServerProcess.NotAnswering _ -> silentServer(seen);
-            case ServerProcess.Down _ -> bringBack(seen, leading);
+            case ServerProcess.NotAnswering _ -> unresponsiveServer(seen);
+            case ServerProcess.Down _ -> restartServer(seen, leading);
         };
     }
 
@@ -121,7 +123,7 @@ final class LeaseHolderRules {
     /// attempted without confirmation.
     static boolean isTooLate(Observation seen, Monotonic mayWriteUntil) {
         return seen.postgres().mayBePrimary()
-                && seen.writes().unprovenRenewals() > 0
+                && seen.writes().unconfirmedRenewals() > 0
                 && seen.now().isAtOrAfter(seen.timing().demoteBy(mayWriteUntil));
     }
 
@@ -145,13 +147,13 @@ final class LeaseHolderRules {
                 : new Decision(
                         RuleId.LEADER_UNFENCED_HANDS_OVER,
                         because,
-                        Plans.handOver(seen, because),
-                        Plans.AT_ONCE);
+                        Plans.stepDown(seen, because),
+                        Plans.NO_DELAY);
     }
 
     /// Handles a leader key that names this member but that this process did not acquire. The key
     /// is left from a previous run of the agent, unless another agent uses the same member name.
-    static Decision formerLife(Observation seen, ClusterView view) {
+    static Decision previousRun(Observation seen, ClusterView view) {
         Member own = view.member(seen.self().name());
         boolean ours =
                 own == null
@@ -166,13 +168,13 @@ final class LeaseHolderRules {
         }
         ClusterRecord record = seen.knowledge().record();
         boolean led = record != null && seen.self().name().equals(record.leader());
-        String consented = LeaderlessRules.whyConsented(seen);
+        String consented = LeaderlessRules.whyFailsafeAcknowledged(seen);
         if (consented != null && !led && !seen.postgres().mayBePrimary()) {
             // A primary cannot have acknowledged another leader in failsafe mode. A standby can
             // have done so between requesting the leader key and obtaining it.
             return new Decision(RuleId.RACE_CONSENTED, consented, List.of(), Plans.loopWait(seen));
         }
-        if (seen.knowledge().doubt().isLeaderStale(view)) {
+        if (seen.knowledge().suspicion().isLeaderStale(view)) {
             // The stale key is not renewed, so it expires.
             return new Decision(
                     RuleId.LEADER_KEY_DOUBTED,
@@ -186,7 +188,7 @@ final class LeaseHolderRules {
                 RuleId.LEADER_ADOPTS_FORMER_LIFE,
                 "",
                 List.of(new Action.AdoptLease()),
-                Plans.AT_ONCE);
+                Plans.NO_DELAY);
     }
 
     /// Returns whether a restored DCS shows a leader key that this member had already lost. Other
@@ -195,8 +197,8 @@ final class LeaseHolderRules {
         ClusterView view = seen.view();
         return view != null
                 && seen.lease() instanceof LeaderLease.Held
-                && !seen.knowledge().doubt().ledThrough()
-                && seen.knowledge().doubt().isLeaderStale(view);
+                && !seen.knowledge().suspicion().ledThrough()
+                && seen.knowledge().suspicion().isLeaderStale(view);
     }
 
     static @Nullable Decision disown(Observation seen, ClusterView view) {
@@ -213,7 +215,7 @@ final class LeaseHolderRules {
                         RuleId.LEADER_KEY_DOUBTED,
                         storeIsAt(view),
                         List.of(new Action.ReleaseLease("the store has gone back")),
-                        Plans.AT_ONCE);
+                        Plans.NO_DELAY);
     }
 
     private static String storeIsAt(ClusterView view) {
@@ -232,25 +234,28 @@ final class LeaseHolderRules {
         if (data.becomesPrimary()) {
             return recovers(seen, status);
         }
-        if (seen.postgres().operation()
-                        instanceof Operation.Failed(Operation.Kind kind, _, String reason, int n)
-                && kind == Operation.Kind.PROMOTE
+        if (seen.postgres().task()
+                        instanceof
+                        ServerTask.Failed(ServerTask.TaskKind kind, _, String reason, int n)
+                && kind == ServerTask.TaskKind.PROMOTE
                 && (!isReplaying(status)
                         || (n >= PROMOTE_ATTEMPTS && canAnyoneTakeOver(seen, view)))) {
             // The requested promotion may still take effect, so the server is stopped before
             // another member can become the leader. If no member can take over, a restart may
             // succeed where another promotion request would not.
-            return makesRoom(seen, RuleId.LEADER_CANNOT_PROMOTE, reason + "; stopping the server");
+            return yieldLeadership(
+                    seen, RuleId.LEADER_CANNOT_PROMOTE, reason + "; stopping the server");
         }
-        if (seen.postgres().operation()
-                        instanceof Operation.Failed(Operation.Kind kind, var at, String reason, _)
-                && kind == Operation.Kind.PRE_PROMOTE
+        if (seen.postgres().task()
+                        instanceof
+                        ServerTask.Failed(ServerTask.TaskKind kind, var at, String reason, _)
+                && kind == ServerTask.TaskKind.PRE_PROMOTE
                 && !Plans.passed(seen, at, seen.timing().ttl())) {
             // As in Patroni, the leader lock is released whether or not another member can take
             // over.
             return SynchronousRules.afterVeto(seen, view, status, reason);
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 // Each failure wakes the HA loop, so the attempts would repeat in a tight loop
@@ -318,10 +323,10 @@ final class LeaseHolderRules {
         if (record != null && record.timeline().isAfter(newest)) {
             newest = record.timeline();
         }
-        if (record != null && record.said().taken().isAfter(newest)) {
-            newest = record.said().taken();
+        if (record != null && record.leaderState().highestTimeline().isAfter(newest)) {
+            newest = record.leaderState().highestTimeline();
         }
-        Timeline heard = knowledge.doubt().heard();
+        Timeline heard = knowledge.suspicion().heard();
         if (heard != null && heard.isAfter(newest)) {
             newest = heard;
         }
@@ -339,7 +344,7 @@ final class LeaseHolderRules {
     /// different increment, because two members may promote on the basis of the same information.
     private static int step(MemberName self, LocalKnowledge knowledge) {
         ClusterRecord record = knowledge.record();
-        if (knowledge.doubt().since() == null || record == null) {
+        if (knowledge.suspicion().since() == null || record == null) {
             return 1;
         }
         return UNKNOWN_PROMOTIONS + record.members().headMap(self.value()).size();
@@ -348,11 +353,11 @@ final class LeaseHolderRules {
     private static Decision lead(
             Observation seen, ClusterView view, DataDirectory.Ready data, ServerStatus status) {
         if (!(view.initialization() instanceof Initialization.Done)) {
-            return initialise(seen, view, data);
+            return initialize(seen, view, data);
         }
         Decision requested = SwitchoverRules.leader(seen, view, status);
         if (requested == null) {
-            requested = OrderRules.leader(seen);
+            requested = ServerRequestRules.leader(seen);
         }
         if (requested != null && PostponedStop.takesTheCycle(requested)) {
             return requested;
@@ -361,8 +366,8 @@ final class LeaseHolderRules {
                 status.checkpointAfterPromote()
                         ? Plans.alive(seen)
                         : Plans.alive(seen, Plans.instance(new PostgresCommand.Checkpoint()));
-        if (seen.postgres().operation() instanceof Operation.Failed failed
-                && failed.kind() == Operation.Kind.PROVISION
+        if (seen.postgres().task() instanceof ServerTask.Failed failed
+                && failed.kind() == ServerTask.TaskKind.PROVISION
                 && Plans.backOffLeft(seen, failed).isZero()) {
             // The roles are provisioned again. In an existing cluster, a failure to do so is no
             // reason to stop the primary.
@@ -382,22 +387,23 @@ final class LeaseHolderRules {
         }
         plan.addAll(statusToWrite(seen, view, status));
         plan.addAll(PauseEndRules.leftover(seen));
-        return PostponedStop.during(requested, steady(seen, view, status, plan).asUsual());
+        return PostponedStop.during(requested, steady(seen, view, status, plan).asRoutine());
     }
 
     private static Decision steady(
             Observation seen, ClusterView view, ServerStatus status, List<Action> plan) {
-        String trouble = StorageRules.borne(seen);
-        if (trouble != null) {
-            return new Decision(RuleId.LEADER_STORAGE_ALONE, trouble, plan, Plans.loopWait(seen));
+        String problem = StorageRules.tolerated(seen);
+        if (problem != null) {
+            return new Decision(RuleId.LEADER_STORAGE_ALONE, problem, plan, Plans.loopWait(seen));
         }
-        SynchronousRules.Turn turn = SynchronousRules.whileLeading(seen, view, status);
-        if (turn != null) {
+        SynchronousRules.SyncPlan transition = SynchronousRules.whileLeading(seen, view, status);
+        if (transition != null) {
             // The lease is renewed first, and the server is changed next. The writes to the DCS
             // come last, because the DCS may reject them.
-            plan.addAll(1, turn.server());
-            plan.addAll(turn.store());
-            return new Decision(turn.rule(), turn.because(), plan, turn.nextTick());
+            plan.addAll(1, transition.server());
+            plan.addAll(transition.store());
+            return new Decision(
+                    transition.rule(), transition.because(), plan, transition.nextTick());
         }
         return new Decision(
                 RuleId.LEADER_STEADY,
@@ -419,32 +425,36 @@ final class LeaseHolderRules {
     /// however often the HA loop is woken in between.
     static boolean isStatusDue(Observation seen) {
         Monotonic last = seen.writes().statusWrittenAt();
-        return last == null || Plans.passed(seen, last, Part.half(Plans.loopWait(seen)));
+        return last == null
+                || Plans.passed(seen, last, DurationFraction.half(Plans.loopWait(seen)));
     }
 
     /// Returns whether the database roles that the cluster needs have just been created.
     static boolean isProvisioned(Observation seen) {
-        return seen.postgres().operation() instanceof Operation.Succeeded succeeded
-                && succeeded.kind() == Operation.Kind.PROVISION;
+        return seen.postgres().task() instanceof ServerTask.Succeeded succeeded
+                && succeeded.kind() == ServerTask.TaskKind.PROVISION;
     }
 
-    private static Decision initialise(
+    private static Decision initialize(
             Observation seen, ClusterView view, DataDirectory.Ready data) {
         boolean provisioned = isProvisioned(seen);
         boolean lives = view.initialization() instanceof Initialization.Absent;
         if (provisioned || lives) {
-            return complete(seen, view, data, provisioned ? Roles.PROVIDED : Roles.WANTED);
+            return complete(
+                    seen,
+                    view,
+                    data,
+                    provisioned ? RoleProvisioning.PROVIDED : RoleProvisioning.WANTED);
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed
-                && failed.kind() == Operation.Kind.PROVISION) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed
+                && failed.kind() == ServerTask.TaskKind.PROVISION) {
             return new Decision(
                     RuleId.BOOTSTRAP_FAILED,
                     failed.reason(),
                     List.of(
                             new Action.Exit(
-                                    1,
-                                    RuleId.BOOTSTRAP_FAILED.sentence() + ": " + failed.reason())),
-                    Plans.AT_ONCE);
+                                    1, RuleId.BOOTSTRAP_FAILED.message() + ": " + failed.reason())),
+                    Plans.NO_DELAY);
         }
         return new Decision(
                 RuleId.BOOTSTRAP_PROVISION,
@@ -459,7 +469,7 @@ final class LeaseHolderRules {
     /// DCS. Another member could bootstrap a new cluster until the key is written, so the roles are
     /// provisioned afterwards.
     static Decision complete(
-            Observation seen, ClusterView view, DataDirectory.Ready data, Roles roles) {
+            Observation seen, ClusterView view, DataDirectory.Ready data, RoleProvisioning roles) {
         List<Action> plan = new ArrayList<>();
         plan.add(new Action.RenewLease());
         if (view.config() == null) {
@@ -473,14 +483,14 @@ final class LeaseHolderRules {
             plan.add(new Action.WriteSync(SyncState.leaderOnly(seen.self().name())));
         }
         plan.add(new Action.CompleteInitialization(data.control().system()));
-        if (roles == Roles.WANTED) {
+        if (roles == RoleProvisioning.WANTED) {
             plan.add(Plans.instance(new PostgresCommand.Provision()));
         }
         plan.add(new Action.PublishMember(Plans.self(seen)));
-        return new Decision(RuleId.BOOTSTRAP_COMPLETE, "", plan, Plans.AT_ONCE);
+        return new Decision(RuleId.BOOTSTRAP_COMPLETE, "", plan, Plans.NO_DELAY);
     }
 
-    private static Decision silentServer(Observation seen) {
+    private static Decision unresponsiveServer(Observation seen) {
         if (seen.postgres().isRefusing()) {
             // A failover would not help, because the new leader would get the same clients.
             return new Decision(
@@ -493,8 +503,8 @@ final class LeaseHolderRules {
         // A `primary_start_timeout` of zero is meant for servers that have exited. One late
         // response from a running server is no reason to stop it.
         boolean longSilent = since != null && Plans.passed(seen, since, seen.timing().ttl());
-        if (longSilent && handOverIsDue(seen)) {
-            return makesRoom(
+        if (longSilent && isStepDownDue(seen)) {
+            return yieldLeadership(
                     seen,
                     RuleId.LEADER_HANDS_OVER,
                     "the server has not answered for primary_start_timeout");
@@ -508,7 +518,7 @@ final class LeaseHolderRules {
         if (longSilent && recovers && StandbyStall.isStalled(seen)) {
             // A previous run of the agent began this start. A server that is still recovering has
             // no clients, so stopping it interrupts none.
-            return OperationRules.formerStartStalled(seen);
+            return ServerTaskRules.formerStartStalled(seen);
         }
         return new Decision(
                 RuleId.LEADER_SERVER_SILENT,
@@ -517,10 +527,10 @@ final class LeaseHolderRules {
                 Plans.shorter(Plans.loopWait(seen), Duration.ofSeconds(1)));
     }
 
-    private static Decision bringBack(Observation seen, Situation.Leading leading) {
+    private static Decision restartServer(Observation seen, Situation.Leading leading) {
         Decision handOver = SwitchoverRules.stopped(seen, leading.view());
         if (handOver == null) {
-            handOver = HandOverRules.serverDied(seen, leading.view());
+            handOver = StepDownRules.serverDied(seen, leading.view());
         }
         if (handOver != null) {
             return handOver;
@@ -540,8 +550,8 @@ final class LeaseHolderRules {
         // After a cluster was demoted to a standby cluster, its leader first has to find out
         // whether its data has diverged.
         boolean isDue =
-                (remote == null || seen.postgres().operation() instanceof Operation.Failed)
-                        && handOverIsDue(seen);
+                (remote == null || seen.postgres().task() instanceof ServerTask.Failed)
+                        && isStepDownDue(seen);
         if (outdated
                 || isReplaced
                 || isDue
@@ -559,14 +569,14 @@ final class LeaseHolderRules {
             return new Decision(
                             RuleId.LEADER_HANDS_OVER,
                             because,
-                            List.of(new Action.ReleaseLease(RuleId.LEADER_HANDS_OVER.sentence())),
-                            Plans.AT_ONCE)
-                    .remembering(new Remember.MadeRoom());
+                            List.of(new Action.ReleaseLease(RuleId.LEADER_HANDS_OVER.message())),
+                            Plans.NO_DELAY)
+                    .remembering(new MemoryUpdate.Yielded());
         }
         if (remote != null) {
             return StandbyClusterRules.start(seen, data, remote);
         }
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 return new Decision(
@@ -641,7 +651,7 @@ final class LeaseHolderRules {
     }
 
     private static String lastFailure(Observation seen) {
-        return seen.postgres().operation() instanceof Operation.Failed failed
+        return seen.postgres().task() instanceof ServerTask.Failed failed
                 ? failed.reason()
                 : seen.memory().raceBarredUntil() == null
                         ? "primary_start_timeout has passed"
@@ -650,22 +660,22 @@ final class LeaseHolderRules {
 
     /// Returns whether the server has been unavailable for longer than `primary_start_timeout` and
     /// another member can take over.
-    static boolean handOverIsDue(Observation seen) {
+    static boolean isStepDownDue(Observation seen) {
         Monotonic since = seen.memory().primaryDownSince();
         ClusterView view = seen.view();
         return since != null
                 && view != null
                 && view.initialization() instanceof Initialization.Done
-                && Plans.passed(seen, since, OrderRules.startPatience(seen))
+                && Plans.passed(seen, since, ServerRequestRules.startTimeout(seen))
                 && canAnyoneTakeOver(seen, view);
     }
 
     /// Returns whether the server exits at every start, which indicates a permanent problem, and
     /// another member can take over.
     private static boolean cannotStart(Observation seen, ClusterView view) {
-        return seen.postgres().operation()
-                        instanceof Operation.Failed(Operation.Kind kind, _, _, int attempts)
-                && kind == Operation.Kind.START_AS_PRIMARY
+        return seen.postgres().task()
+                        instanceof ServerTask.Failed(ServerTask.TaskKind kind, _, _, int attempts)
+                && kind == ServerTask.TaskKind.START_AS_PRIMARY
                 && attempts >= START_ATTEMPTS
                 && view.initialization() instanceof Initialization.Done
                 && canAnyoneTakeOver(seen, view);

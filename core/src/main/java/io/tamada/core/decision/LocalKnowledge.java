@@ -2,8 +2,8 @@ package io.tamada.core.decision;
 
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.failover.StaleStoreCheck;
-import io.tamada.core.failsafe.FailsafeBoard.Promise;
+import io.tamada.core.failover.StaleDcsCheck;
+import io.tamada.core.failsafe.FailsafeState.Acknowledgement;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// What this member knows independently of the DCS. The rules use it when the DCS is unreachable or
 /// stale.
 ///
-/// @param promise this member's failsafe acknowledgement of another leader; null if none is active.
+/// @param acknowledgement this member's failsafe acknowledgement of another leader; null if none is
+///     active.
 /// @param barredUntil the instant until which an acknowledgement by a previous run of this agent
 ///     may be active; null if there can be none.
 /// @param record the cluster record that this member keeps on disk; null if there is none.
@@ -25,44 +26,46 @@ import org.jspecify.annotations.Nullable;
 /// @param keptUntil when the acknowledgements of the other members expire; null if there are none.
 /// @param leaderSince when the last confirmed renewal or failsafe round was sent, which is the
 ///     instant from which the write deadline is counted; null if there was none.
-/// @param doubt whether the DCS is stale, that is, knows less about the cluster than this member.
+/// @param suspicion whether the DCS is stale, that is, knows less about the cluster than this
+///     member.
 /// @param slots the positions, by slot name, to which the inactive slots of this server should
 ///     advance. They come from the acknowledged leader, or from the acknowledging members.
 public record LocalKnowledge(
-        @Nullable Promise promise,
+        @Nullable Acknowledgement acknowledgement,
         @Nullable Monotonic barredUntil,
         @Nullable ClusterRecord record,
         SortedMap<String, String> voters,
         @Nullable String refusal,
         @Nullable Monotonic keptUntil,
         @Nullable Monotonic leaderSince,
-        Doubt doubt,
+        StaleDcsSuspicion suspicion,
         SortedMap<String, Lsn> slots) {
 
     /// Creates an instance without any slot positions.
     public LocalKnowledge(
-            @Nullable Promise promise,
+            @Nullable Acknowledgement acknowledgement,
             @Nullable Monotonic barredUntil,
             @Nullable ClusterRecord record,
             SortedMap<String, String> voters,
             @Nullable String refusal,
             @Nullable Monotonic keptUntil,
             @Nullable Monotonic leaderSince,
-            Doubt doubt) {
+            StaleDcsSuspicion suspicion) {
         this(
-                promise,
+                acknowledgement,
                 barredUntil,
                 record,
                 voters,
                 refusal,
                 keptUntil,
                 leaderSince,
-                doubt,
+                suspicion,
                 new TreeMap<>());
     }
 
     public static final LocalKnowledge NONE =
-            new LocalKnowledge(null, null, null, new TreeMap<>(), null, null, null, Doubt.NONE);
+            new LocalKnowledge(
+                    null, null, null, new TreeMap<>(), null, null, null, StaleDcsSuspicion.NONE);
 
     /// The suspicion that the DCS is stale because it was wiped or restored from a snapshot.
     ///
@@ -72,8 +75,8 @@ public record LocalKnowledge(
     ///     since that time. If so, no other member has been the leader since.
     /// @param heard the latest timeline that a peer or the DCS has reported since that time. The
     ///     DCS may have lost the claim to that timeline.
-    public record Doubt(
-            StaleStoreCheck kind,
+    public record StaleDcsSuspicion(
+            StaleDcsCheck kind,
             @Nullable Monotonic since,
             long staleRevision,
             boolean ledThrough,
@@ -84,7 +87,8 @@ public record LocalKnowledge(
         static final String LEADER_IS_STALE =
                 "the store has gone back, and may name a leader of former times";
 
-        public static final Doubt NONE = new Doubt(StaleStoreCheck.NONE, null, 0, false, null);
+        public static final StaleDcsSuspicion NONE =
+                new StaleDcsSuspicion(StaleDcsCheck.NONE, null, 0, false, null);
 
         /// Returns whether a key with this modification revision was written before the DCS was
         /// found to be stale.

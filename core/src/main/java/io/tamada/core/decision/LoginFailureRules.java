@@ -29,7 +29,7 @@ final class LoginFailureRules {
                     Plans.passed(seen, failure.since(), seen.timing().ttl())
                                     && LeaseHolderRules.canAnyoneTakeOver(seen, view)
                             ? stop(seen, RuleId.LEADER_SHUT, failure)
-                                    .remembering(new Remember.MadeRoom())
+                                    .remembering(new MemoryUpdate.Yielded())
                             : null;
             case NONE -> null;
         };

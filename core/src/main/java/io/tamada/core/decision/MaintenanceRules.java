@@ -10,9 +10,9 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.rewind.RewindCheck;
 import io.tamada.core.time.Monotonic;
@@ -36,16 +36,16 @@ final class MaintenanceRules {
     }
 
     private static Decision paused(Observation seen, ClusterView view) {
-        Decision ordered = OrderRules.paused(seen, view);
+        Decision ordered = ServerRequestRules.paused(seen, view);
         if (ordered != null && PostponedStop.takesTheCycle(ordered)) {
             return ordered;
         }
         return switch (seen.lease()) {
             case LeaderLease.Held(Monotonic _) -> leader(seen, view, ordered);
-            case LeaderLease.FormerLife() when seen.postgres().mayBePrimary() ->
-                    LeaseHolderRules.formerLife(seen, view);
+            case LeaderLease.PreviousRun() when seen.postgres().mayBePrimary() ->
+                    LeaseHolderRules.previousRun(seen, view);
             case LeaderLease.Vacant() -> vacant(seen, view);
-            case LeaderLease.FormerLife _,
+            case LeaderLease.PreviousRun _,
                     LeaderLease.HeldByOther _,
                     LeaderLease.Unconfirmed _,
                     LeaderLease.Unknown _ -> {
@@ -64,9 +64,9 @@ final class MaintenanceRules {
         if (leader == null
                 || !seen.postgres().isDown()
                 || !(seen.postgres().directory() instanceof DataDirectory.Ready)
-                || !(seen.postgres().operation()
-                        instanceof Operation.Succeeded(Operation.Kind kind, _))
-                || (kind != Operation.Kind.CLONE && kind != Operation.Kind.STOP)) {
+                || !(seen.postgres().task()
+                        instanceof ServerTask.Succeeded(ServerTask.TaskKind kind, _))
+                || (kind != ServerTask.TaskKind.CLONE && kind != ServerTask.TaskKind.STOP)) {
             return null;
         }
         Member source =
@@ -95,18 +95,18 @@ final class MaintenanceRules {
                 || key == null
                 || status == null
                 || !status.inRecovery()
-                || seen.postgres().operation() instanceof Operation.Running
+                || seen.postgres().task() instanceof ServerTask.Running
                 || !(seen.postgres().directory() instanceof DataDirectory.Ready data)
                 || !(view.initialization() instanceof Initialization.Done(SystemIdentifier cluster))
                 || !cluster.equals(data.control().system())) {
             return null;
         }
         LeaderSource leader = LeaderSource.of(seen, new Situation.Following(view, key, data));
-        LeaderSource.Target target = leader.target(seen);
+        LeaderSource.FollowTarget target = leader.target(seen);
         if (leader.upstream() == null
                 || leader.timeline() == null
                 || Objects.equals(target.upstream(), status.upstream())
-                || seen.knowledge().doubt().isLeaderStale(view)) {
+                || seen.knowledge().suspicion().isLeaderStale(view)) {
             return null;
         }
         RewindCheck check = RewindCheck.ofStandby(status, leader.timeline(), leader.history());
@@ -137,7 +137,7 @@ final class MaintenanceRules {
             // As in Patroni, the lock is released. A leader without a primary would prevent a
             // failover to another member.
             List<Action> plan = new ArrayList<>();
-            plan.add(new Action.ReleaseLease(RuleId.PAUSED_LEADER_WITHOUT_PRIMARY.sentence()));
+            plan.add(new Action.ReleaseLease(RuleId.PAUSED_LEADER_WITHOUT_PRIMARY.message()));
             plan.add(new Action.PublishMember(Plans.self(seen)));
             return new Decision(
                     RuleId.PAUSED_LEADER_WITHOUT_PRIMARY, "", plan, Plans.loopWait(seen));
@@ -145,15 +145,15 @@ final class MaintenanceRules {
         ServerStatus status = seen.postgres().status();
         return status == null
                         || status.inRecovery()
-                        || seen.postgres().operation() instanceof Operation.Running
+                        || seen.postgres().task() instanceof ServerTask.Running
                 ? new Decision(
                         RuleId.PAUSED_LEADER, note(seen), Plans.alive(seen), Plans.loopWait(seen))
-                : lookAfter(seen, view, status);
+                : maintain(seen, view, status);
     }
 
     /// Continues to maintain the synchronous standbys, the published WAL position and any missing
     /// slots, as Patroni does during a pause. No slot is dropped.
-    private static Decision lookAfter(Observation seen, ClusterView view, ServerStatus status) {
+    private static Decision maintain(Observation seen, ClusterView view, ServerStatus status) {
         if (view.initialization() instanceof Initialization.InProgress
                 && !LeaseHolderRules.isProvisioned(seen)) {
             return new Decision(
@@ -166,24 +166,25 @@ final class MaintenanceRules {
                 && seen.postgres().directory() instanceof DataDirectory.Ready data) {
             // The DCS was replaced or wiped, or the pause began during the bootstrap. Client
             // connections stay blocked until the cluster is recorded in the DCS.
-            return LeaseHolderRules.complete(seen, view, data, LeaseHolderRules.Roles.PROVIDED);
+            return LeaseHolderRules.complete(
+                    seen, view, data, LeaseHolderRules.RoleProvisioning.PROVIDED);
         }
         List<Action> plan = new ArrayList<>(Plans.alive(seen));
         if (view.config() == null) {
             // Without the `config` key, the pause could not be ended.
             plan.add(new Action.CreateConfig());
         }
-        SynchronousRules.Turn turn = SynchronousRules.whileLeading(seen, view, status);
-        if (turn != null) {
-            plan.addAll(1, turn.server());
+        SynchronousRules.SyncPlan transition = SynchronousRules.whileLeading(seen, view, status);
+        if (transition != null) {
+            plan.addAll(1, transition.server());
         }
         plan.addAll(LeaseHolderRules.statusToWrite(seen, view, status));
         plan.addAll(SlotRules.creations(seen, view, status));
-        if (turn == null) {
+        if (transition == null) {
             return new Decision(RuleId.PAUSED_LEADER, note(seen), plan, Plans.loopWait(seen));
         }
-        plan.addAll(turn.store());
-        return new Decision(turn.rule(), turn.because(), plan, turn.nextTick());
+        plan.addAll(transition.store());
+        return new Decision(transition.rule(), transition.because(), plan, transition.nextTick());
     }
 
     /// Carries out a switchover or failover to a named candidate, which is allowed during a pause.
@@ -191,7 +192,7 @@ final class MaintenanceRules {
     private static @Nullable Decision requested(Observation seen, ClusterView view) {
         FailoverRequest request = SwitchoverRules.due(seen, view);
         ServerStatus status = seen.postgres().status();
-        if (request == null || seen.postgres().operation() instanceof Operation.Running) {
+        if (request == null || seen.postgres().task() instanceof ServerTask.Running) {
             return null;
         }
         if (seen.postgres().isDown()) {
@@ -217,7 +218,7 @@ final class MaintenanceRules {
                 && status.inRecovery()
                 && request != null
                 && request.isCandidate(seen.self().name())) {
-            String held = LeaderlessRules.whyConsented(seen);
+            String held = LeaderlessRules.whyFailsafeAcknowledged(seen);
             if (held == null) {
                 held = LeaderlessRules.whyUnfit(seen, view);
             }
@@ -255,7 +256,7 @@ final class MaintenanceRules {
 
     private static Decision member(Observation seen, String because) {
         List<Action> plan = new ArrayList<>(Plans.alive(seen));
-        plan.addAll(SlotRules.questions(seen));
+        plan.addAll(SlotRules.queries(seen));
         return new Decision(RuleId.PAUSED_MEMBER, because, plan, Plans.loopWait(seen));
     }
 }

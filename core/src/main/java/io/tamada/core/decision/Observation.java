@@ -8,8 +8,8 @@ import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.MemberProfile;
-import io.tamada.core.order.OrderBoard.Ticket;
 import io.tamada.core.order.PoolerPause;
+import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///     if it is not set or no wall clock is available.
 /// @param ticket the latest restart or reinitialize request for this member; null if there was
 ///     none.
-/// @param peers the status that the other members reported; empty unless [PeerQuestions] required
+/// @param peers the status that the other members reported; empty unless [PeerPolling] required
 ///     them to be queried.
 /// @param poolers the result of the last attempt to pause the poolers; null if there was none.
 @RecordBuilder
@@ -47,12 +47,12 @@ public record Observation(
         LocalPostgres postgres,
         FencingStatus fencing,
         LocalKnowledge knowledge,
-        StoreWrites writes,
+        DcsWriteState writes,
         @Nullable Duration requestDueIn,
         @Nullable Duration pauseEndsIn,
         @Nullable Ticket ticket,
         List<PeerReport> peers,
-        Memory memory,
+        LoopMemory memory,
         @Nullable PoolerPause poolers)
         implements ObservationBuilder.With {
 
@@ -61,8 +61,8 @@ public record Observation(
     }
 
     /// Returns the restart or reinitialize request that is in progress, or null if there is none.
-    @Nullable OrderProgress orderProgress() {
-        OrderProgress order = memory.order();
-        return order == null || order.outcome() != null ? null : order;
+    @Nullable ServerRequestProgress requestProgress() {
+        ServerRequestProgress progress = memory.serverRequest();
+        return progress == null || progress.result() != null ? null : progress;
     }
 }

@@ -36,7 +36,7 @@ final class PauseEndRules {
                 RuleId.PAUSE_ENDS,
                 note.text(),
                 Plans.alive(seen, new Action.EndPause(note)),
-                Plans.AT_ONCE);
+                Plans.NO_DELAY);
     }
 
     /// Adjusts the decision of a paused member, so that the member wakes when the pause is due to
@@ -47,7 +47,7 @@ final class PauseEndRules {
             return paused;
         }
         if (left.isPositive()) {
-            return paused.within(left);
+            return paused.nextTickWithin(left);
         }
         String unattended = whyUnattended(seen, view);
         return unattended != null && paused.rule() == RuleId.PAUSED_MEMBER

@@ -11,9 +11,9 @@ import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.time.Monotonic;
@@ -30,7 +30,7 @@ final class Plans {
     static final Duration SOON = Duration.ofMillis(250);
 
     /// The time until the next cycle when the next step follows directly from this one.
-    static final Duration AT_ONCE = Duration.ZERO;
+    static final Duration NO_DELAY = Duration.ZERO;
 
     private static final Duration BACK_OFF_STEP = Duration.ofSeconds(2);
     private static final Duration BACK_OFF_LIMIT = Duration.ofSeconds(60);
@@ -60,7 +60,8 @@ final class Plans {
             // valid.
             plan.addAll(instance);
         } else if (seen.lease() instanceof LeaderLease.Held) {
-            Action round = seen.writes().unprovenRenewals() > 0 ? FailsafePlans.round(seen) : null;
+            Action round =
+                    seen.writes().unconfirmedRenewals() > 0 ? FailsafePlans.round(seen) : null;
             if (round != null) {
                 // The failsafe round comes before the renewal, because a failed renewal ends the
                 // plan.
@@ -91,7 +92,7 @@ final class Plans {
     }
 
     /// Returns the plan that releases the leader lock after the server has stopped.
-    static List<Action> handOver(Observation seen, String reason) {
+    static List<Action> stepDown(Observation seen, String reason) {
         List<Action> plan = new ArrayList<>();
         if (seen.lease() instanceof LeaderLease.Held(Monotonic mayWriteUntil)
                 && seen.now().isAtOrAfter(mayWriteUntil)
@@ -145,7 +146,7 @@ final class Plans {
 
     /// Returns the time until a failed operation may be retried. The delay grows with each
     /// consecutive failure, up to one minute.
-    static Duration backOffLeft(Observation seen, Operation.Failed failed) {
+    static Duration backOffLeft(Observation seen, ServerTask.Failed failed) {
         Duration pause =
                 shorter(
                         BACK_OFF_STEP.multipliedBy(Math.max(0, failed.attempt() - 1)),
@@ -181,7 +182,7 @@ final class Plans {
                 .state(
                         seen.postgres()
                                 .process()
-                                .state(seen.postgres().operation())
+                                .state(seen.postgres().task())
                                 .reported(seen.config().pause()))
                 .role(role(seen))
                 .whyNot(seen.postgres().storage().whyNoPrimary())

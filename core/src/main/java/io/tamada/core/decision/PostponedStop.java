@@ -34,12 +34,12 @@ final class PostponedStop {
         if (waited >= interval && waited % interval < CHECKPOINT_WINDOW.toMillis()) {
             plan.add(Plans.instance(new PostgresCommand.Checkpoint()));
         }
-        return new Decision(rule, because, plan, POLL_INTERVAL).asUsual();
+        return new Decision(rule, because, plan, POLL_INTERVAL).asRoutine();
     }
 
     /// Returns whether a decision about a request replaces the leader's normal cycle.
     static boolean takesTheCycle(Decision requested) {
-        return !requested.usual();
+        return !requested.routine();
     }
 
     /// Returns the leader's normal cycle, followed by the steps of the waiting request if there is
@@ -48,7 +48,7 @@ final class PostponedStop {
         if (waiting == null) {
             return usual;
         }
-        Decision merged = usual.within(waiting.nextTick());
+        Decision merged = usual.nextTickWithin(waiting.nextTick());
         for (Action step : waiting.plan()) {
             merged = merged.planning(step);
         }

@@ -5,9 +5,9 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.rejoin.RebuildCheck;
 import io.tamada.core.rejoin.RejoinState;
@@ -25,7 +25,7 @@ final class RejoinRules {
 
     /// The retry interval of a step that has failed too often. The step is still retried, because
     /// the cause may have been fixed.
-    private static final Duration SPENT_PAUSE = Duration.ofMinutes(1);
+    private static final Duration EXHAUSTED_RETRY_DELAY = Duration.ofMinutes(1);
 
     private RejoinRules() {}
 
@@ -36,7 +36,7 @@ final class RejoinRules {
         }
         if (control.timeline().isAfter(leader.timeline())
                 && !leader.timeline().equals(seen.memory().divergedFrom())
-                && isOnItsWay(seen, control)) {
+                && isRejoining(seen, control)) {
             return StandbyRules.steady(seen, RuleId.REJOIN_AWAITS_LEADER, leader.name());
         }
         if (control.timeline().isBefore(leader.timeline())
@@ -57,39 +57,39 @@ final class RejoinRules {
                     // to a copy that never ran, although its control file is that of a primary.
                     case UNKNOWN -> data.wasPrimaryHere() && seen.config().postgres().usePgRewind();
                 };
-        if (repair && seen.knowledge().doubt().isLeaderStale(leader.view())) {
+        if (repair && seen.knowledge().suspicion().isLeaderStale(leader.view())) {
             // The local data may be the most recent in the cluster. Once the server runs, it can be
             // compared with the other members.
-            return startWithoutLeader(seen, LocalKnowledge.Doubt.LEADER_IS_STALE);
+            return startWithoutLeader(seen, LocalKnowledge.StaleDcsSuspicion.LEADER_IS_STALE);
         }
         if (repair) {
             return repair(seen, leader, leader.upstream(), check);
         }
-        String hopeless = StandbyStall.unstartable(seen);
+        String unrecoverable = StandbyStall.unstartable(seen);
         String whyNot =
-                hopeless == null
+                unrecoverable == null
                         ? null
                         : RebuildCheck.whyNot(
                                 seen.config(),
                                 seen.memory().rejoinState(),
                                 seen.postgres().recoveryProgress(),
-                                ownLine(data, check),
+                                ownTimeline(data, check),
                                 reached(control),
                                 leader.view().leaderPosition());
-        if (hopeless != null && whyNot == null) {
-            return CopyPlan.replace(
-                    seen, leader.view(), leader.member(), RuleId.RECLONE_STANDBY, hopeless);
+        if (unrecoverable != null && whyNot == null) {
+            return ClonePlan.replace(
+                    seen, leader.view(), leader.member(), RuleId.RECLONE_STANDBY, unrecoverable);
         }
-        return start(seen, leader, hopeless == null ? "" : hopeless + "; " + whyNot);
+        return start(seen, leader, unrecoverable == null ? "" : unrecoverable + "; " + whyNot);
     }
 
     /// Returns whether this is a standby cluster in which this member is, or may be, further along
     /// the remote cluster's timeline history than the leader.
-    private static boolean isOnItsWay(Observation seen, ControlData control) {
+    private static boolean isRejoining(Observation seen, ControlData control) {
         if (Upstream.of(seen.config().remote()) == null) {
             return false;
         }
-        RecoveryProgress.Remote there = seen.postgres().recoveryProgress().remote();
+        RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
         return there == null
                 || !there.answers()
                 || (there.timeline() != null && !control.timeline().isAfter(there.timeline()));
@@ -98,7 +98,7 @@ final class RejoinRules {
     /// Returns the divergence result that applies to a re-clone. A directory in which a primary has
     /// run may contain WAL of its own, so it is never treated as a mere prefix of the leader's
     /// history. That does not apply to a copy that never ran.
-    private static RewindCheck ownLine(DataDirectory.Ready data, RewindCheck check) {
+    private static RewindCheck ownTimeline(DataDirectory.Ready data, RewindCheck check) {
         return check == RewindCheck.ON_LINE && data.wasPrimaryHere() ? RewindCheck.UNKNOWN : check;
     }
 
@@ -110,21 +110,20 @@ final class RejoinRules {
 
     /// Starts the server as a standby, with a back-off after failures.
     ///
-    /// @param hopeless why the server will not start and why its data may not be replaced; empty if
-    ///     it is expected to start.
-    private static Decision start(Observation seen, LeaderSource leader, String hopeless) {
-        LeaderSource.Target target = leader.target(seen);
-        Operation.Failed failed =
-                seen.postgres().operation() instanceof Operation.Failed f ? f : null;
+    /// @param unrecoverable why the server will not start and why its data may not be replaced;
+    ///     empty if it is expected to start.
+    private static Decision start(Observation seen, LeaderSource leader, String unrecoverable) {
+        LeaderSource.FollowTarget target = leader.target(seen);
+        ServerTask.Failed failed = seen.postgres().task() instanceof ServerTask.Failed f ? f : null;
         if (failed != null
-                && !hopeless.isEmpty()
-                && !Plans.passed(seen, failed.at(), SPENT_PAUSE)) {
-            return StandbyRules.steady(seen, RuleId.RECLONE_NOT_ALLOWED, hopeless)
+                && !unrecoverable.isEmpty()
+                && !Plans.passed(seen, failed.at(), EXHAUSTED_RETRY_DELAY)) {
+            return StandbyRules.steady(seen, RuleId.RECLONE_NOT_ALLOWED, unrecoverable)
                     .rejoining(seen, RejoinStep.STOPPED);
         }
         boolean fails = StandbyStall.startFailures(seen) >= StandbyStall.START_ATTEMPTS;
         RuleId rule =
-                !hopeless.isEmpty()
+                !unrecoverable.isEmpty()
                         ? RuleId.RECLONE_NOT_ALLOWED
                         : fails ? RuleId.START_FAILS : RuleId.REJOIN_AS_STANDBY;
         Decision pause = afterFailure(seen, rule);
@@ -185,12 +184,12 @@ final class RejoinRules {
 
     private static Decision repair(
             Observation seen, LeaderSource leader, Upstream upstream, RewindCheck check) {
-        ClusterConfig.PostgresPart settings = seen.config().postgres();
+        ClusterConfig.PostgresSection settings = seen.config().postgres();
         Member source = leader.member();
         if (source == null) {
             return StandbyRules.steady(seen, RuleId.LEADER_NOT_READY, leader.name());
         }
-        boolean rewindSpent = isRewindSpent(seen, source);
+        boolean rewindSpent = areRewindsExhausted(seen, source);
         boolean rewindCanHelp = settings.usePgRewind() && check != RewindCheck.FORKED;
         boolean wipe =
                 rewindCanHelp
@@ -200,7 +199,7 @@ final class RejoinRules {
             Decision pause = rewindSpent ? null : afterFailure(seen, RuleId.RECLONE_DIVERGED);
             return pause != null
                     ? pause.rejoining(seen, RejoinStep.RECLONE)
-                    : CopyPlan.replace(
+                    : ClonePlan.replace(
                             seen,
                             leader.view(),
                             source,
@@ -230,7 +229,7 @@ final class RejoinRules {
                     RuleId.REJOIN_AWAITS_LEADER,
                     leader.name() + " has not finished its first checkpoint since promotion");
         }
-        Decision spent = rewindSpent ? spent(seen) : null;
+        Decision spent = rewindSpent ? rewindsExhausted(seen) : null;
         if (spent != null) {
             return spent;
         }
@@ -258,24 +257,24 @@ final class RejoinRules {
     }
 
     /// Returns whether pg_rewind has failed too often against this leader on its current timeline.
-    static boolean isRewindSpent(Observation seen, Member leader) {
+    static boolean areRewindsExhausted(Observation seen, Member leader) {
         RejoinState rejoinState = seen.memory().rejoinState();
         boolean fails =
-                seen.postgres().operation() instanceof Operation.Failed failed
-                        && failed.kind() == Operation.Kind.REWIND
+                seen.postgres().task() instanceof ServerTask.Failed failed
+                        && failed.kind() == ServerTask.TaskKind.REWIND
                         && failed.attempt() + rejoinState.stalls() >= REWIND_ATTEMPTS;
         return fails
                 || rejoinState.stalls() >= REWIND_ATTEMPTS
-                || (rejoinState.rewindSpentOn() != null
-                        && rejoinState.rewindSpentOn().equals(leader.timeline()));
+                || (rejoinState.rewindsExhaustedOn() != null
+                        && rejoinState.rewindsExhaustedOn().equals(leader.timeline()));
     }
 
     /// Stays at the failed rejoin stage and reports what the operator can do. Returns null when it
     /// is time for another attempt.
-    static @Nullable Decision spent(Observation seen) {
+    static @Nullable Decision rewindsExhausted(Observation seen) {
         boolean again =
-                !(seen.postgres().operation() instanceof Operation.Failed failed)
-                        || Plans.passed(seen, failed.at(), SPENT_PAUSE);
+                !(seen.postgres().task() instanceof ServerTask.Failed failed)
+                        || Plans.passed(seen, failed.at(), EXHAUSTED_RETRY_DELAY);
         return again
                 ? null
                 : StandbyRules.steady(
@@ -289,7 +288,7 @@ final class RejoinRules {
     }
 
     private static String lastFailure(Observation seen) {
-        return seen.postgres().operation() instanceof Operation.Failed failed
+        return seen.postgres().task() instanceof ServerTask.Failed failed
                 ? failed.reason()
                 : "it does not get on";
     }
@@ -297,7 +296,7 @@ final class RejoinRules {
     /// Returns a decision to back off after a recent failure, or null when it is time for another
     /// attempt.
     private static @Nullable Decision afterFailure(Observation seen, RuleId rule) {
-        if (!(seen.postgres().operation() instanceof Operation.Failed failed)) {
+        if (!(seen.postgres().task() instanceof ServerTask.Failed failed)) {
             return null;
         }
         Duration left = Plans.backOffLeft(seen, failed);

@@ -4,13 +4,13 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.core.rejoin.Lag;
-import io.tamada.core.rejoin.Progress;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.rejoin.ProgressWatch;
 import io.tamada.core.rejoin.RejoinState;
+import io.tamada.core.rejoin.StandbyLag;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
@@ -41,8 +41,8 @@ public final class RejoinTracker {
             long rebuildLagBytes,
             Monotonic now) {
         RejoinState rejoinState = before;
-        if (postgres.operation()
-                instanceof Operation.Succeeded(Operation.Kind kind, Monotonic at)) {
+        if (postgres.task()
+                instanceof ServerTask.Succeeded(ServerTask.TaskKind kind, Monotonic at)) {
             rejoinState =
                     switch (kind) {
                         case CLONE, INITDB -> rejoinState.afterCopy(at);
@@ -56,29 +56,29 @@ public final class RejoinTracker {
                                 rejoinState;
                     };
         }
-        if (postgres.operation() instanceof Operation.Failed failed
-                && failed.kind() == Operation.Kind.REWIND
+        if (postgres.task() instanceof ServerTask.Failed failed
+                && failed.kind() == ServerTask.TaskKind.REWIND
                 && failed.attempt() + rejoinState.stalls() >= RejoinRules.REWIND_ATTEMPTS) {
-            rejoinState = rejoinState.withRewindSpentOn(leaderTimeline(view));
+            rejoinState = rejoinState.withRewindsExhaustedOn(leaderTimeline(view));
         }
         ServerStatus status = postgres.status();
         if (status != null && (status.streaming() || !status.inRecovery())) {
             rejoinState = rejoinState.arrived();
         }
         Lsn leader = view == null ? null : view.leaderPosition();
-        Lag lag =
+        StandbyLag lag =
                 status == null
                                 || !status.inRecovery()
                                 || status.replayWaitsOnPurpose()
                                 || leader == null
                         ? null
-                        : Lag.after(
+                        : StandbyLag.after(
                                 rejoinState.lag(),
                                 leader.bytesSince(status.position()),
                                 rebuildLagBytes,
                                 now);
         return rejoinState.withProgress(
-                Progress.after(rejoinState.progress(), sight(postgres), now), lag);
+                ProgressWatch.after(rejoinState.progress(), sample(postgres), now), lag);
     }
 
     private static @Nullable Timeline leaderTimeline(@Nullable ClusterView view) {
@@ -86,27 +86,30 @@ public final class RejoinTracker {
         return leader == null ? null : leader.timeline();
     }
 
-    private static Progress.@Nullable Sight sight(LocalPostgres postgres) {
+    private static ProgressWatch.@Nullable ProgressSample sample(LocalPostgres postgres) {
         long progressCounter = postgres.recoveryProgress().progressCounter();
-        if (postgres.operation() instanceof Operation.Running(Operation.Kind kind, var since, _)) {
+        if (postgres.task() instanceof ServerTask.Running(ServerTask.TaskKind kind, var since, _)) {
             return switch (kind) {
                 case START_AS_STANDBY, START_AS_PRIMARY, CLONE, REWIND ->
                         progressCounter < 0
                                 ? null
-                                : new Progress.Sight(kind + " " + since, progressCounter);
+                                : new ProgressWatch.ProgressSample(
+                                        kind + " " + since, progressCounter);
                 case INITDB, PROVISION, STOP, PROMOTE, PRE_PROMOTE -> null;
             };
         }
         return switch (postgres.process()) {
             case ServerProcess.Answering(ServerStatus status) ->
                     status.inRecovery() && !status.streaming() && !status.replayWaitsOnPurpose()
-                            ? new Progress.Sight(RECEIPT, receivedAndReplayed(status))
+                            ? new ProgressWatch.ProgressSample(RECEIPT, receivedAndReplayed(status))
                             : null;
             case ServerProcess.NotAnswering(_, boolean stopping, _) -> {
                 if (stopping) {
-                    yield new Progress.Sight(STOP, 0);
+                    yield new ProgressWatch.ProgressSample(STOP, 0);
                 }
-                yield progressCounter < 0 ? null : new Progress.Sight(START, progressCounter);
+                yield progressCounter < 0
+                        ? null
+                        : new ProgressWatch.ProgressSample(START, progressCounter);
             }
             case ServerProcess.Down _ -> null;
         };
@@ -124,7 +127,7 @@ public final class RejoinTracker {
         int stalls = seen.memory().rejoinState().stalls();
         return 1
                 + stalls
-                + (seen.postgres().operation() instanceof Operation.Failed failed
+                + (seen.postgres().task() instanceof ServerTask.Failed failed
                         ? failed.attempt()
                         : 0);
     }
@@ -133,13 +136,15 @@ public final class RejoinTracker {
     static RejoinStep receiving(Observation seen) {
         boolean fromArchive =
                 seen.postgres().recoveryProgress().restores()
-                        && seen.postgres().recoveryProgress().hasTrouble(Trouble.Kind.WAL_REMOVED);
+                        && seen.postgres()
+                                .recoveryProgress()
+                                .hasProblem(RecoveryProblem.ProblemKind.WAL_REMOVED);
         return fromArchive ? RejoinStep.RESTORE : RejoinStep.STREAM;
     }
 
     /// Returns the rejoin stage to which an operation belongs, or null if it is not part of a
     /// rejoin.
-    static @Nullable RejoinStep ofOperation(Operation.Kind kind) {
+    static @Nullable RejoinStep ofTask(ServerTask.TaskKind kind) {
         return switch (kind) {
             case START_AS_STANDBY -> RejoinStep.STREAM;
             case REWIND -> RejoinStep.REWIND;

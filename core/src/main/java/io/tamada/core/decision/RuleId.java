@@ -176,18 +176,18 @@ public enum RuleId {
     BOOTSTRAP_FROM_REMOTE("Y1350", "creating the first instance as a copy of the other cluster");
 
     private final String code;
-    private final String sentence;
+    private final String message;
 
-    RuleId(String code, String sentence) {
+    RuleId(String code, String message) {
         this.code = code;
-        this.sentence = sentence;
+        this.message = message;
     }
 
     public String code() {
         return code;
     }
 
-    public String sentence() {
-        return sentence;
+    public String message() {
+        return message;
     }
 }

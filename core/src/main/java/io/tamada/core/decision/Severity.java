@@ -5,12 +5,12 @@ package io.tamada.core.decision;
 /// warnings must be able to trust them.
 public enum Severity {
     /// The decision is reported, but it needs no attention.
-    ORDINARY,
+    INFO,
     /// The state is normal for a moment during a planned change, but it needs attention if it
     /// persists.
-    GRAVE_WHEN_IT_LASTS,
+    WARNING_IF_PERSISTENT,
     /// A primary is stopped or steps down, data is discarded or replaced, or commits are blocked.
-    GRAVE;
+    WARNING;
 
     public static Severity of(RuleId rule) {
         return switch (rule) {
@@ -61,7 +61,7 @@ public enum Severity {
                     SLOT_LOST,
                     SLOT_LEFT_BEHIND,
                     SHUTDOWN_STOP_HANGS ->
-                    GRAVE;
+                    WARNING;
             case STORE_SILENT_LEASE_GOOD,
                     STORE_SILENT_STANDBY_GOES_ON,
                     STORE_SILENT_START_READ_ONLY,
@@ -75,8 +75,8 @@ public enum Severity {
                     RACE_CONSENTED,
                     RECLONE_WAITS,
                     REQUESTED_AWAITED ->
-                    GRAVE_WHEN_IT_LASTS;
-            default -> ORDINARY;
+                    WARNING_IF_PERSISTENT;
+            default -> INFO;
         };
     }
 }

@@ -1,8 +1,8 @@
 package io.tamada.core.decision;
 
 import io.tamada.core.lease.LeaderLease;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import java.util.ArrayList;
@@ -20,11 +20,11 @@ final class ShutdownRules {
             return new Decision(
                     RuleId.SHUTDOWN_IN_PAUSE,
                     "",
-                    List.of(new Action.Exit(0, RuleId.SHUTDOWN_IN_PAUSE.sentence())),
-                    Plans.AT_ONCE);
+                    List.of(new Action.Exit(0, RuleId.SHUTDOWN_IN_PAUSE.message())),
+                    Plans.NO_DELAY);
         }
         boolean storeAnswers = seen.view() != null;
-        boolean busy = seen.postgres().operation() instanceof Operation.Running;
+        boolean busy = seen.postgres().task() instanceof ServerTask.Running;
         if (!seen.postgres().isDown() || busy) {
             String hangs = SlowStop.why(seen);
             StopMode mode = hangs == null ? stopMode(seen) : StopMode.IMMEDIATE;
@@ -43,17 +43,17 @@ final class ShutdownRules {
             return new Decision(
                     RuleId.SHUTDOWN_HANDS_OVER,
                     "",
-                    Plans.handOver(seen, RuleId.SHUTDOWN_HANDS_OVER.sentence()),
-                    Plans.AT_ONCE);
+                    Plans.stepDown(seen, RuleId.SHUTDOWN_HANDS_OVER.message()),
+                    Plans.NO_DELAY);
         }
         // The final member record is published last, so that the agent exits even if that write
         // fails.
         List<Action> plan = new ArrayList<>();
-        plan.add(new Action.Exit(0, RuleId.SHUTDOWN_COMPLETE.sentence()));
+        plan.add(new Action.Exit(0, RuleId.SHUTDOWN_COMPLETE.message()));
         if (storeAnswers) {
             plan.add(new Action.PublishMember(Plans.self(seen)));
         }
-        return new Decision(RuleId.SHUTDOWN_COMPLETE, "", plan, Plans.AT_ONCE);
+        return new Decision(RuleId.SHUTDOWN_COMPLETE, "", plan, Plans.NO_DELAY);
     }
 
     /// Returns the shutdown mode. It is fast, unless the lease could expire during a slow shutdown
@@ -62,11 +62,11 @@ final class ShutdownRules {
         boolean late =
                 switch (seen.lease()) {
                     case LeaderLease.Held(Monotonic until) ->
-                            seen.writes().unprovenRenewals() > 0 && isDemoteBy(seen, until);
+                            seen.writes().unconfirmedRenewals() > 0 && isDemoteBy(seen, until);
                     case LeaderLease.Unconfirmed(Monotonic until) -> isDemoteBy(seen, until);
                     case LeaderLease.HeldByOther _ -> true;
                     case LeaderLease.Unknown _ -> seen.memory().everRead();
-                    case LeaderLease.FormerLife _, LeaderLease.Vacant _ -> false;
+                    case LeaderLease.PreviousRun _, LeaderLease.Vacant _ -> false;
                 };
         return late && seen.postgres().mayBePrimary() ? StopMode.IMMEDIATE : StopMode.FAST;
     }

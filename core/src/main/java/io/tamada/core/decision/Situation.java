@@ -6,7 +6,7 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 
 /// Classifies an observation, which selects the rules that apply. The checks in [#of] are ordered
@@ -15,11 +15,11 @@ sealed interface Situation {
 
     record ShuttingDown() implements Situation {}
 
-    record StoreSilent() implements Situation {}
+    record DcsUnreachable() implements Situation {}
 
     record Paused(ClusterView view) implements Situation {}
 
-    record OperationUnderWay(Operation.Running operation) implements Situation {}
+    record TaskRunning(ServerTask.Running task) implements Situation {}
 
     record DirectoryUnusable(String reason) implements Situation {}
 
@@ -30,7 +30,7 @@ sealed interface Situation {
     record Leading(ClusterView view, Monotonic mayWriteUntil, DataDirectory.Ready data)
             implements Situation {}
 
-    record LeaseOfFormerLife(ClusterView view) implements Situation {}
+    record LeaseOfPreviousRun(ClusterView view) implements Situation {}
 
     record Following(ClusterView view, LeaderKey leader, DataDirectory.Ready data)
             implements Situation {}
@@ -43,7 +43,7 @@ sealed interface Situation {
         }
         ClusterView view = seen.view();
         if (view == null) {
-            return new StoreSilent();
+            return new DcsUnreachable();
         }
         // A pause that is known only from the local record does not block the bootstrap of a
         // cluster, for example after pg_upgrade. There would be no way to end that pause.
@@ -55,8 +55,8 @@ sealed interface Situation {
         if (seen.config().pause() && !isBeginning) {
             return new Paused(view);
         }
-        if (seen.postgres().operation() instanceof Operation.Running running) {
-            return new OperationUnderWay(running);
+        if (seen.postgres().task() instanceof ServerTask.Running running) {
+            return new TaskRunning(running);
         }
         return switch (seen.postgres().directory()) {
             case DataDirectory.Unusable(String reason) -> new DirectoryUnusable(reason);
@@ -68,8 +68,8 @@ sealed interface Situation {
 
     private static Situation withoutData(
             Observation seen, ClusterView view, DataDirectory directory) {
-        return seen.lease() instanceof LeaderLease.FormerLife
-                ? new LeaseOfFormerLife(view)
+        return seen.lease() instanceof LeaderLease.PreviousRun
+                ? new LeaseOfPreviousRun(view)
                 : new WithoutData(view, directory);
     }
 
@@ -102,7 +102,7 @@ sealed interface Situation {
         return switch (seen.lease()) {
             case LeaderLease.Held(Monotonic mayWriteUntil) ->
                     new Leading(view, mayWriteUntil, ready);
-            case LeaderLease.FormerLife() -> new LeaseOfFormerLife(view);
+            case LeaderLease.PreviousRun() -> new LeaseOfPreviousRun(view);
             case LeaderLease.HeldByOther _,
                     LeaderLease.Vacant _,
                     LeaderLease.Unconfirmed _,

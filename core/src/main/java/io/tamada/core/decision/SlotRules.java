@@ -5,9 +5,9 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.Member;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotCopying;
@@ -29,10 +29,10 @@ final class SlotRules {
     private SlotRules() {}
 
     /// Adds slot maintenance to a normal cycle. Any other decision is returned unchanged.
-    static Decision besides(Observation seen, Decision usual) {
+    static Decision addTo(Observation seen, Decision usual) {
         ClusterView view = seen.view();
         ServerStatus status = seen.postgres().status();
-        if (!usual.usual() || view == null || status == null) {
+        if (!usual.routine() || view == null || status == null) {
             return usual;
         }
         SlotFacts facts = facts(seen, view, status);
@@ -43,7 +43,7 @@ final class SlotRules {
                 && !copies.isEmpty()
                 && !wouldEndReplayWait(status)
                 && seen.postgres().storage().whyNoPrimary() == null
-                && !isAnothersTurn(seen, view)) {
+                && !isOtherMemberFirst(seen, view)) {
             List<Action> plan = new ArrayList<>(usual.plan());
             if (areCommitsAwaited(seen, view)) {
                 plan.add(new Action.ClaimRebuild());
@@ -55,7 +55,7 @@ final class SlotRules {
                     RuleId.SLOT_COPIED, String.join(", ", copies.keySet()), plan, Plans.SOON);
         }
         Decision decision = with(SlotPlan.of(facts), usual);
-        if (!follows || leader == null || !SlotCopying.hasQuestions(facts)) {
+        if (!follows || leader == null || !SlotCopying.needsLeaderQuery(facts)) {
             return decision;
         }
         return decision.planning(Plans.instance(new PostgresCommand.AskSlots(leader)));
@@ -71,14 +71,14 @@ final class SlotRules {
 
     /// Returns the query for the leader's slots, which a standby sends even while it may change
     /// nothing. A slot copy that is not known to be valid when the leader fails is lost.
-    static List<Action> questions(Observation seen) {
+    static List<Action> queries(Observation seen) {
         ClusterView view = seen.view();
         ServerStatus status = seen.postgres().status();
         if (view == null || status == null || !status.inRecovery()) {
             return List.of();
         }
         Upstream leader = SlotCopying.address(view);
-        return leader != null && SlotCopying.hasQuestions(facts(seen, view, status))
+        return leader != null && SlotCopying.needsLeaderQuery(facts(seen, view, status))
                 ? List.of(Plans.instance(new PostgresCommand.AskSlots(leader)))
                 : List.of();
     }
@@ -100,7 +100,7 @@ final class SlotRules {
         return false;
     }
 
-    private static boolean isAnothersTurn(Observation seen, ClusterView view) {
+    private static boolean isOtherMemberFirst(Observation seen, ClusterView view) {
         return areCommitsAwaited(seen, view)
                 && view.rebuilding() != null
                 && !view.rebuilding().equals(seen.self().name());
@@ -113,7 +113,8 @@ final class SlotRules {
     /// is reported as a slot that did not survive the failover.
     static List<Action> dropsBeforePromotion(Observation seen, ServerStatus status) {
         List<Action> drops = new ArrayList<>();
-        SortedSet<String> unsafe = new TreeSet<>(seen.memory().slots().copies().inDoubt().keySet());
+        SortedSet<String> unsafe =
+                new TreeSet<>(seen.memory().slots().copies().unverified().keySet());
         unsafe.addAll(seen.postgres().leaderSlots().broken());
         for (String name : unsafe) {
             if (status.slot(name) != null) {
@@ -128,7 +129,7 @@ final class SlotRules {
     static Action start(Observation seen, LeaderSource leader, @Nullable Upstream upstream) {
         Upstream from = leader.upstream();
         SortedMap<String, Logical> slots =
-                from == null || seen.postgres().operation() instanceof Operation.Failed
+                from == null || seen.postgres().task() instanceof ServerTask.Failed
                         ? new TreeMap<>()
                         : SlotCopying.atStart(
                                 seen.self().name(),
@@ -162,7 +163,7 @@ final class SlotRules {
         List<Action> plan = new ArrayList<>(usual.plan());
         slots.commands().forEach(command -> plan.add(Plans.instance(command)));
         List<String> texts = new ArrayList<>();
-        SlotPlan.Reason first = null;
+        SlotPlan.NoticeReason first = null;
         for (SlotPlan.Notice notice : slots.notices()) {
             first = first == null ? notice.reason() : first;
             if (notice.reason() == first) {
@@ -176,7 +177,7 @@ final class SlotRules {
                 : new Decision(rule(first), String.join("; ", texts), plan, usual.nextTick());
     }
 
-    private static RuleId rule(SlotPlan.Reason reason) {
+    private static RuleId rule(SlotPlan.NoticeReason reason) {
         return switch (reason) {
             case UNKNOWN -> RuleId.SLOT_UNKNOWN;
             case EXPIRED -> RuleId.SLOT_EXPIRED;
@@ -200,10 +201,10 @@ final class SlotRules {
                 seen.memory().slots(),
                 seen.now(),
                 seen.timing().ttl(),
-                walRoom(seen.postgres().storage()));
+                walHeadroom(seen.postgres().storage()));
     }
 
-    private static @Nullable Long walRoom(Storage storage) {
+    private static @Nullable Long walHeadroom(Storage storage) {
         Storage.Space space = storage.wal() == null ? storage.data() : storage.wal();
         return space == null ? null : space.freeBytes();
     }

@@ -2,7 +2,7 @@ package io.tamada.core.decision;
 
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +32,15 @@ final class SlowStop {
     /// Returns why the server must now be stopped in immediate mode, or null if the shutdown may
     /// continue.
     static @Nullable String why(Observation seen) {
-        if (!(seen.postgres().operation() instanceof Operation.Running(var kind, var since, _))
-                || kind != Operation.Kind.STOP
+        if (!(seen.postgres().task() instanceof ServerTask.Running(var kind, var since, _))
+                || kind != ServerTask.TaskKind.STOP
                 || seen.postgres().isDown()) {
             return null;
         }
         if (!seen.postgres().mayBePrimary()) {
-            Duration patience = seen.config().rejoin().patience();
-            return Plans.passed(seen, since, patience)
-                    ? "the standby has not stopped in %d s".formatted(patience.toSeconds())
+            Duration timeout = seen.config().rejoin().progressTimeout();
+            return Plans.passed(seen, since, timeout)
+                    ? "the standby has not stopped in %d s".formatted(timeout.toSeconds())
                     : null;
         }
         ControlData control = seen.postgres().control();

@@ -7,10 +7,10 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.rewind.RewindCheck;
 import io.tamada.core.wal.Timeline;
@@ -36,11 +36,11 @@ final class StandbyClusterRules {
         if (!(view.initialization() instanceof Initialization.Done)) {
             // The roles were copied with the data from the remote cluster.
             return LeaseHolderRules.complete(
-                    seen, view, leading.data(), LeaseHolderRules.Roles.PROVIDED);
+                    seen, view, leading.data(), LeaseHolderRules.RoleProvisioning.PROVIDED);
         }
-        Decision requested = handsOver(seen, view, status);
+        Decision requested = stepsDown(seen, view, status);
         if (requested == null) {
-            requested = OrderRules.leader(seen);
+            requested = ServerRequestRules.leader(seen);
         }
         if (requested != null) {
             return requested;
@@ -80,11 +80,11 @@ final class StandbyClusterRules {
                         remote + (streams ? "" : ", not streaming yet" + why(seen)),
                         plan,
                         next)
-                .asUsual();
+                .asRoutine();
     }
 
     private static boolean hasAnswered(Observation seen) {
-        RecoveryProgress.Remote there = seen.postgres().recoveryProgress().remote();
+        RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
         return there != null && there.answers();
     }
 
@@ -94,7 +94,7 @@ final class StandbyClusterRules {
             Observation seen, DataDirectory.Ready data, RemoteSource remote) {
         Upstream upstream = Upstream.of(remote);
         boolean wasLeader = data.wasPrimaryHere() && data.knownHere();
-        RecoveryProgress.Remote there = seen.postgres().recoveryProgress().remote();
+        RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
         if (upstream == null || (there == null && !wasLeader)) {
             return null;
         }
@@ -130,13 +130,13 @@ final class StandbyClusterRules {
     /// Runs pg_rewind against the remote cluster, until it has failed too often. A member that is
     /// not the leader also uses this method when there is no leader.
     static Decision rewind(Observation seen, RemoteSource remote, Upstream upstream) {
-        Operation.Failed failed =
-                seen.postgres().operation() instanceof Operation.Failed f
-                                && f.kind() == Operation.Kind.REWIND
+        ServerTask.Failed failed =
+                seen.postgres().task() instanceof ServerTask.Failed f
+                                && f.kind() == ServerTask.TaskKind.REWIND
                         ? f
                         : null;
         if (failed != null && failed.attempt() >= RejoinRules.REWIND_ATTEMPTS) {
-            Decision spent = RejoinRules.spent(seen);
+            Decision spent = RejoinRules.rewindsExhausted(seen);
             if (spent != null) {
                 return spent;
             }
@@ -162,7 +162,7 @@ final class StandbyClusterRules {
     /// is off.
     private static @Nullable Decision diverged(
             Observation seen, ServerStatus status, RemoteSource remote) {
-        RecoveryProgress.Remote there = seen.postgres().recoveryProgress().remote();
+        RecoveryProgress.RemotePrimary there = seen.postgres().recoveryProgress().remote();
         if (status.streaming() || there == null || there.timeline() == null) {
             return null;
         }
@@ -188,7 +188,7 @@ final class StandbyClusterRules {
 
     /// Returns whether this cluster and the remote cluster each had a promotion that took the same
     /// timeline number.
-    private static boolean isFork(ServerStatus status, RecoveryProgress.Remote there) {
+    private static boolean isFork(ServerStatus status, RecoveryProgress.RemotePrimary there) {
         List<TimelineHistory.Entry> ours = status.history().entries();
         List<TimelineHistory.Entry> theirs = there.history().entries();
         return status.timeline().equals(there.timeline())
@@ -209,14 +209,14 @@ final class StandbyClusterRules {
     }
 
     private static String why(Observation seen) {
-        RecoveryProgress.Trouble trouble = seen.postgres().recoveryProgress().trouble();
-        return trouble == null ? "" : ": " + trouble.reason();
+        RecoveryProgress.RecoveryProblem problem = seen.postgres().recoveryProgress().problem();
+        return problem == null ? "" : ": " + problem.reason();
     }
 
     /// Carries out a switchover, or returns null if none is due. No server has to be stopped: the
     /// member that acquires the leader lock follows the remote cluster from then on, and this
     /// member follows the new leader.
-    private static @Nullable Decision handsOver(
+    private static @Nullable Decision stepsDown(
             Observation seen, ClusterView view, ServerStatus status) {
         FailoverRequest request = SwitchoverRules.due(seen, view);
         if (request == null) {
@@ -228,13 +228,13 @@ final class StandbyClusterRules {
                         RuleId.SWITCHOVER_HANDS_OVER,
                         request.toString(),
                         List.of(new Action.ReleaseLease("switchover " + request)),
-                        Plans.AT_ONCE)
+                        Plans.NO_DELAY)
                 : SwitchoverRules.cleared(seen, request, impossible);
     }
 
     /// Returns the decision for a leader whose server is down.
     static Decision start(Observation seen, DataDirectory.Ready data, RemoteSource remote) {
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 return new Decision(

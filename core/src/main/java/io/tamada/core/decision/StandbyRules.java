@@ -2,7 +2,7 @@ package io.tamada.core.decision;
 
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.PostgresCommand;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StopMode;
@@ -45,9 +45,9 @@ final class StandbyRules {
                     RuleId.BOOTSTRAP_FAILED,
                     following.leader().name() + " leads a cluster of this name already",
                     Plans.alive(seen, new Action.AbandonInitialization()),
-                    Plans.AT_ONCE);
+                    Plans.NO_DELAY);
         }
-        Decision ordered = OrderRules.standby(seen, following.view());
+        Decision ordered = ServerRequestRules.standby(seen, following.view());
         if (ordered != null) {
             return ordered;
         }
@@ -59,13 +59,12 @@ final class StandbyRules {
         return switch (seen.postgres().process()) {
             case ServerProcess.NotAnswering _ ->
                     StandbyStall.isStalled(seen)
-                            ? startAnew(
-                                    seen, StopMode.IMMEDIATE, "its start or stop does not get on")
+                            ? restart(seen, StopMode.IMMEDIATE, "its start or stop does not get on")
                             : steady(seen, RuleId.STANDBY_NOT_READY, "")
                                     .rejoining(seen, RejoinTracker.receiving(seen));
             case ServerProcess.Answering(ServerStatus status) ->
                     following.data().becomesPrimary()
-                            ? startAnew(seen, StopMode.FAST, BACKUP_RECOVERS)
+                            ? restart(seen, StopMode.FAST, BACKUP_RECOVERS)
                             : follow(seen, leader, status);
             case ServerProcess.Down _ -> RejoinRules.decide(seen, leader, following.data());
         };
@@ -75,23 +74,23 @@ final class StandbyRules {
         if (leader.upstream() == null || leader.timeline() == null) {
             return steady(seen, RuleId.LEADER_NOT_READY, leader.name());
         }
-        LeaderSource.Target target = leader.target(seen);
+        LeaderSource.FollowTarget target = leader.target(seen);
         boolean right = Objects.equals(target.upstream(), status.upstream());
-        String hopeless =
+        String unrecoverable =
                 right && !status.replayWaitsOnPurpose()
-                        ? StandbyStall.hopeless(seen, leader.view(), status)
+                        ? StandbyStall.unrecoverable(seen, leader.view(), status)
                         : null;
         String waits = status.whyReplayWaits();
         if (waits != null) {
-            return startAnew(seen, StopMode.FAST, waits);
+            return restart(seen, StopMode.FAST, waits);
         }
-        if (hopeless == null && right && status.streaming()) {
+        if (unrecoverable == null && right && status.streaming()) {
             return new Decision(
                             RuleId.FOLLOWING,
                             target.name(),
                             Plans.alive(seen),
                             Plans.loopWait(seen))
-                    .asUsual();
+                    .asRoutine();
         }
         RewindCheck check = RewindCheck.ofStandby(status, leader.timeline(), leader.history());
         if (status.replayWaitsOnPurpose()
@@ -102,11 +101,14 @@ final class StandbyRules {
         }
         boolean isStuck =
                 right
-                        && isRefusedBy(target, seen.postgres().recoveryProgress().trouble())
+                        && isRefusedBy(target, seen.postgres().recoveryProgress().problem())
                         && RewindCheck.isBeyond(status, leader.timeline(), leader.history());
         if (check == RewindCheck.DIVERGED || isStuck) {
-            if (seen.knowledge().doubt().isLeaderStale(leader.view())) {
-                return steady(seen, RuleId.LEADER_NOT_READY, LocalKnowledge.Doubt.LEADER_IS_STALE);
+            if (seen.knowledge().suspicion().isLeaderStale(leader.view())) {
+                return steady(
+                        seen,
+                        RuleId.LEADER_NOT_READY,
+                        LocalKnowledge.StaleDcsSuspicion.LEADER_IS_STALE);
             }
             return Plans.stop(
                             seen,
@@ -118,13 +120,13 @@ final class StandbyRules {
                                             leader.name(),
                                             leader.timeline()))
                     .rejoining(seen, RejoinStep.REWIND)
-                    .remembering(new Remember.Diverged(leader.timeline()));
+                    .remembering(new MemoryUpdate.Diverged(leader.timeline()));
         }
-        if (hopeless != null) {
-            return standbyStall(seen, leader, target, status, hopeless);
+        if (unrecoverable != null) {
+            return standbyStall(seen, leader, target, status, unrecoverable);
         }
-        if (right && StandbyStall.getsNothing(seen, leader.view(), status)) {
-            return startAnew(seen, StopMode.FAST, "it receives nothing from " + target.name());
+        if (right && StandbyStall.receivesNothing(seen, leader.view(), status)) {
+            return restart(seen, StopMode.FAST, "it receives nothing from " + target.name());
         }
         if (right && target.upstream() == null) {
             return new Decision(
@@ -137,19 +139,19 @@ final class StandbyRules {
         boolean isWaitedFor = seen.config().synchronous().isOn() && seen.config().remote() == null;
         if (check == RewindCheck.UNKNOWN
                 && target.upstream() != null
-                && (isWaitedFor || status.replaysOwn() || !leader.isMute(seen))) {
+                && (isWaitedFor || status.replaysOwn() || !leader.isUnresponsive(seen))) {
             return awaitsHistory(seen, leader);
         }
         // Setting the same upstream again makes the WAL receiver retry at once, instead of after
         // `wal_retrieve_retry_interval`.
-        Trouble trouble = seen.postgres().recoveryProgress().trouble();
+        RecoveryProblem problem = seen.postgres().recoveryProgress().problem();
         return new Decision(
                         right ? RuleId.FOLLOWING : target.pointing(leader),
                         !right
                                 ? target.name()
                                 : target.name()
                                         + ", not streaming"
-                                        + (trouble == null ? " yet" : ": " + trouble.reason()),
+                                        + (problem == null ? " yet" : ": " + problem.reason()),
                         Plans.alive(
                                 seen,
                                 Plans.instance(new PostgresCommand.Follow(target.upstream()))),
@@ -161,7 +163,7 @@ final class StandbyRules {
     /// upstream by itself when replay needs more WAL. A restart would not end an apply delay, and
     /// would cancel a pause or the conflicting query.
     private static Decision whileReplayWaits(
-            Observation seen, LeaderSource.Target target, ServerStatus status) {
+            Observation seen, LeaderSource.FollowTarget target, ServerStatus status) {
         return new Decision(
                 RuleId.FOLLOWING,
                 target.name() + ", not streaming while " + status.replayWait().description(),
@@ -171,10 +173,11 @@ final class StandbyRules {
 
     /// Returns whether the known problem concerns the current upstream. It may have been recorded
     /// for a former upstream.
-    private static boolean isRefusedBy(LeaderSource.Target target, @Nullable Trouble trouble) {
-        return trouble != null
+    private static boolean isRefusedBy(
+            LeaderSource.FollowTarget target, @Nullable RecoveryProblem problem) {
+        return problem != null
                 && target.upstream() != null
-                && trouble.reason().startsWith(target.upstream().toString());
+                && problem.reason().startsWith(target.upstream().toString());
     }
 
     /// Waits until the leader's timeline history is known to continue from the local WAL, before
@@ -190,14 +193,14 @@ final class StandbyRules {
                 Plans.shorter(Plans.loopWait(seen), UNSETTLED));
     }
 
-    private static Decision startAnew(Observation seen, StopMode mode, String because) {
+    private static Decision restart(Observation seen, StopMode mode, String because) {
         return new Decision(
                         RuleId.STANDBY_GETS_NOTHING,
                         because,
                         Plans.alive(seen, Plans.instance(new PostgresCommand.Stop(mode))),
                         Plans.SOON)
                 .rejoining(seen, RejoinTracker.receiving(seen))
-                .remembering(new Remember.CalledOff());
+                .remembering(new MemoryUpdate.Cancelled());
     }
 
     /// Handles a standby that cannot catch up. It still serves read-only queries, although its data
@@ -205,13 +208,13 @@ final class StandbyRules {
     private static Decision standbyStall(
             Observation seen,
             LeaderSource leader,
-            LeaderSource.Target target,
+            LeaderSource.FollowTarget target,
             ServerStatus status,
-            String hopeless) {
+            String unrecoverable) {
         Timeline timeline = leader.timeline();
         // A standby that does not stream is removed from the `sync` key by the leader once the
         // standby holds the rebuild lock.
-        boolean counted = status.streaming() && CopyPlan.whyCounts(seen, leader.view()) != null;
+        boolean counted = status.streaming() && ClonePlan.whyCounts(seen, leader.view()) != null;
         String whyNot =
                 timeline == null || counted
                         ? "it is a synchronous standby"
@@ -225,23 +228,23 @@ final class StandbyRules {
         if (whyNot != null) {
             return new Decision(
                             RuleId.STANDBY_HELD_UP,
-                            hopeless + "; " + whyNot,
+                            unrecoverable + "; " + whyNot,
                             Plans.alive(
                                     seen,
                                     Plans.instance(new PostgresCommand.Follow(target.upstream()))),
                             Plans.loopWait(seen))
                     .rejoining(seen, RejoinStep.STOPPED);
         }
-        Decision wait = CopyPlan.waiting(seen, leader.view());
+        Decision wait = ClonePlan.waiting(seen, leader.view());
         return wait != null
                 ? wait
-                : CopyPlan.inTurn(
+                : ClonePlan.withRebuildLock(
                                 seen,
                                 RuleId.STANDBY_STUCK,
-                                hopeless,
+                                unrecoverable,
                                 new PostgresCommand.Stop(StopMode.FAST))
                         .rejoining(seen, RejoinStep.RECLONE)
-                        .remembering(new Remember.Hopeless(hopeless));
+                        .remembering(new MemoryUpdate.Unrecoverable(unrecoverable));
     }
 
     static Decision steady(Observation seen, RuleId rule, String because) {

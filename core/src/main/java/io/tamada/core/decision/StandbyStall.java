@@ -1,13 +1,13 @@
 package io.tamada.core.decision;
 
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.core.rejoin.Lag;
-import io.tamada.core.rejoin.Progress;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.rejoin.ProgressWatch;
 import io.tamada.core.rejoin.RejoinState;
+import io.tamada.core.rejoin.StandbyLag;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ final class StandbyStall {
 
     /// WAL that the upstream has removed does not come back. If the error persists for this long,
     /// it was not transient.
-    static final Duration GONE_PATIENCE = Duration.ofSeconds(10);
+    static final Duration MISSING_WAL_TIMEOUT = Duration.ofSeconds(10);
 
     /// A server that was restarted this many times and still receives no WAL is considered broken.
     static final int STALL_ATTEMPTS = 2;
@@ -27,44 +27,44 @@ final class StandbyStall {
     private StandbyStall() {}
 
     /// Returns why only a re-clone can help a running standby, or null if the standby may continue.
-    static @Nullable String hopeless(Observation seen, ClusterView view, ServerStatus status) {
+    static @Nullable String unrecoverable(Observation seen, ClusterView view, ServerStatus status) {
         RejoinState rejoinState = seen.memory().rejoinState();
-        Duration patience = seen.config().rejoin().patience();
-        Lag lag = rejoinState.lag();
-        if (lag != null && lag.isHopeless(seen.now(), patience)) {
+        Duration timeout = seen.config().rejoin().progressTimeout();
+        StandbyLag lag = rejoinState.lag();
+        if (lag != null && lag.exceedsLimit(seen.now(), timeout)) {
             return "it is %d MB or more behind the leader, more than tamada.rebuild_lag, and comes no nearer"
                     .formatted(lag.bytes() >> 20);
         }
         RecoveryProgress recoveryProgress = seen.postgres().recoveryProgress();
-        Progress progress = rejoinState.progress();
+        ProgressWatch progress = rejoinState.progress();
         if (status.streaming() || progress == null || !progress.isOf(RejoinTracker.RECEIPT)) {
             return null;
         }
         Duration gone =
-                recoveryProgress.restores() ? patience : Plans.shorter(GONE_PATIENCE, patience);
-        Trouble trouble = recoveryProgress.trouble();
-        if (trouble != null
-                && trouble.kind() == Trouble.Kind.WAL_REMOVED
+                recoveryProgress.restores() ? timeout : Plans.shorter(MISSING_WAL_TIMEOUT, timeout);
+        RecoveryProblem problem = recoveryProgress.problem();
+        if (problem != null
+                && problem.kind() == RecoveryProblem.ProblemKind.WAL_REMOVED
                 && progress.isStalled(seen.now(), gone)) {
-            return trouble.reason()
+            return problem.reason()
                     + (recoveryProgress.restores()
                             ? ", and the archive does not have it either"
                             : "");
         }
-        return rejoinState.stalls() >= STALL_ATTEMPTS && getsNothing(seen, view, status)
+        return rejoinState.stalls() >= STALL_ATTEMPTS && receivesNothing(seen, view, status)
                 ? "it receives nothing, though the upstream would send it WAL"
                 : null;
     }
 
     /// Returns whether a running standby makes no progress although no cause is known.
-    static boolean getsNothing(Observation seen, ClusterView view, ServerStatus status) {
-        Progress progress = seen.memory().rejoinState().progress();
+    static boolean receivesNothing(Observation seen, ClusterView view, ServerStatus status) {
+        ProgressWatch progress = seen.memory().rejoinState().progress();
         return progress != null
                 && progress.isOf(RejoinTracker.RECEIPT)
                 && !status.streaming()
                 && status.upstream() != null
                 && !status.replayPaused()
-                && seen.postgres().recoveryProgress().trouble() == null
+                && seen.postgres().recoveryProgress().problem() == null
                 && seen.postgres().recoveryProgress().progressCounter() >= 0
                 && status.position().isBefore(view.leaderPosition())
                 && progress.isStalled(seen.now(), replayTimeout(seen));
@@ -73,14 +73,14 @@ final class StandbyStall {
     /// Returns why only a re-clone can help a stopped server, or null if the server may be started.
     static @Nullable String unstartable(Observation seen) {
         RejoinState rejoinState = seen.memory().rejoinState();
-        if (rejoinState.hopeless() != null) {
-            return rejoinState.hopeless();
+        if (rejoinState.unrecoverable() != null) {
+            return rejoinState.unrecoverable();
         }
-        Trouble trouble = seen.postgres().recoveryProgress().trouble();
+        RecoveryProblem problem = seen.postgres().recoveryProgress().problem();
         if (startFailures(seen) >= START_ATTEMPTS
-                && trouble != null
-                && trouble.kind() == Trouble.Kind.RECOVERY_FAILS) {
-            return trouble.reason();
+                && problem != null
+                && problem.kind() == RecoveryProblem.ProblemKind.RECOVERY_FAILS) {
+            return problem.reason();
         }
         return rejoinState.stalls() >= STALL_ATTEMPTS
                 ? "its recovery was started %d times and got no further"
@@ -89,24 +89,25 @@ final class StandbyStall {
     }
 
     static int startFailures(Observation seen) {
-        return seen.postgres().operation() instanceof Operation.Failed failed
-                        && failed.kind() == Operation.Kind.START_AS_STANDBY
+        return seen.postgres().task() instanceof ServerTask.Failed failed
+                        && failed.kind() == ServerTask.TaskKind.START_AS_STANDBY
                 ? failed.attempt()
                 : 0;
     }
 
     /// Returns whether the current operation, start or stop has made no progress for too long.
     static boolean isStalled(Observation seen) {
-        Progress progress = seen.memory().rejoinState().progress();
+        ProgressWatch progress = seen.memory().rejoinState().progress();
         if (progress == null || progress.isOf(RejoinTracker.RECEIPT)) {
             return false;
         }
         boolean replays =
-                seen.postgres().operation() instanceof Operation.Running running
-                        ? running.kind() == Operation.Kind.START_AS_STANDBY
+                seen.postgres().task() instanceof ServerTask.Running running
+                        ? running.kind() == ServerTask.TaskKind.START_AS_STANDBY
                         : progress.isOf(RejoinTracker.START) && !seen.postgres().mayBePrimary();
         return progress.isStalled(
-                seen.now(), replays ? replayTimeout(seen) : seen.config().rejoin().patience());
+                seen.now(),
+                replays ? replayTimeout(seen) : seen.config().rejoin().progressTimeout());
     }
 
     /// Returns how long replay may make no progress. A standby that the agent cannot query does not
@@ -114,7 +115,7 @@ final class StandbyStall {
     private static Duration replayTimeout(Observation seen) {
         return seen.config()
                 .rejoin()
-                .patience()
+                .progressTimeout()
                 .plus(seen.postgres().recoveryProgress().applyDelay());
     }
 }

@@ -3,8 +3,8 @@ package io.tamada.core.decision;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.lease.LeaderLease;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.time.Monotonic;
@@ -31,35 +31,35 @@ final class StorageRules {
     /// Returns the leader's reaction to a storage failure, or null if there is no reason to step
     /// down.
     static @Nullable Decision decide(Observation seen, ClusterView view) {
-        String trouble = seen.postgres().storage().whyNoPrimary();
-        if (trouble == null
+        String problem = seen.postgres().storage().whyNoPrimary();
+        if (problem == null
                 || !(isReason(seen) || hasFailedToStart(seen))
-                || !canHandOver(seen, view)) {
+                || !canStepDown(seen, view)) {
             return null;
         }
-        boolean busy = seen.postgres().operation() instanceof Operation.Running;
+        boolean busy = seen.postgres().task() instanceof ServerTask.Running;
         if (!seen.postgres().mayBePrimary() && !busy) {
             return new Decision(
                             RuleId.LEADER_STORAGE_HANDS_OVER,
-                            trouble,
-                            List.of(new Action.ReleaseLease(trouble)),
-                            Plans.AT_ONCE)
-                    .remembering(new Remember.MadeRoom());
+                            problem,
+                            List.of(new Action.ReleaseLease(problem)),
+                            Plans.NO_DELAY)
+                    .remembering(new MemoryUpdate.Yielded());
         }
         boolean stopping =
-                seen.postgres().operation() instanceof Operation.Running(Operation.Kind kind, _, _)
-                        && kind == Operation.Kind.STOP;
+                seen.postgres().task() instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)
+                        && kind == ServerTask.TaskKind.STOP;
         return new Decision(
                 stopping ? RuleId.LEADER_STORAGE_STOP_HANGS : RuleId.LEADER_STORAGE_FAILS,
-                trouble,
+                problem,
                 List.of(Plans.instance(new PostgresCommand.Stop(StopMode.IMMEDIATE))),
                 Plans.SOON);
     }
 
     /// Returns the storage problem that the leader only reports because no member can take over, or
     /// null if there is none.
-    static @Nullable String borne(Observation seen) {
-        return isReason(seen) ? seen.postgres().storage().trouble() : null;
+    static @Nullable String tolerated(Observation seen) {
+        return isReason(seen) ? seen.postgres().storage().problem() : null;
     }
 
     /// Shortens the time until the leader's next cycle while a storage problem is observed. The
@@ -69,23 +69,23 @@ final class StorageRules {
         boolean mayBecomeReason =
                 seen.lease() instanceof LeaderLease.Held
                         && !seen.config().pause()
-                        && seen.postgres().storage().trouble() != null
+                        && seen.postgres().storage().problem() != null
                         && !isReason(seen);
-        return mayBecomeReason ? decision.within(CONFIRMATION) : decision;
+        return mayBecomeReason ? decision.nextTickWithin(CONFIRMATION) : decision;
     }
 
     private static boolean hasFailedToStart(Observation seen) {
         return !seen.config().storageTimeout().isZero()
                 && seen.postgres().isDown()
-                && seen.postgres().operation() instanceof Operation.Failed(var kind, _, _, _)
-                && (kind == Operation.Kind.START_AS_PRIMARY
-                        || kind == Operation.Kind.START_AS_STANDBY);
+                && seen.postgres().task() instanceof ServerTask.Failed(var kind, _, _, _)
+                && (kind == ServerTask.TaskKind.START_AS_PRIMARY
+                        || kind == ServerTask.TaskKind.START_AS_STANDBY);
     }
 
     private static boolean isReason(Observation seen) {
         Storage storage = seen.postgres().storage();
-        Monotonic since = storage.troubledSince();
-        Monotonic seenAt = seen.memory().storageTroubleSeenAt();
+        Monotonic since = storage.failingSince();
+        Monotonic seenAt = seen.memory().storageProblemSeenAt();
         Duration timeout = seen.config().storageTimeout();
         if (since == null || seenAt == null || timeout.isZero()) {
             return false;
@@ -96,7 +96,7 @@ final class StorageRules {
                 && (endedOfIt || Plans.passed(seen, since, timeout));
     }
 
-    private static boolean canHandOver(Observation seen, ClusterView view) {
+    private static boolean canStepDown(Observation seen, ClusterView view) {
         return view.initialization() instanceof Initialization.Done
                 && LeaseHolderRules.canAnyoneTakeOver(seen, view);
     }

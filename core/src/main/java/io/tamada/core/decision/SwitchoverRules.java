@@ -36,13 +36,13 @@ final class SwitchoverRules {
 
     /// The leader waits this long for a candidate to stream. A standby reconnects after five
     /// seconds by default (`wal_retrieve_retry_interval`).
-    private static final Duration STREAM_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(10);
 
     /// The leader waits this long for a candidate to respond. Each of its status queries has a
     /// short timeout, so a busy member gets several attempts.
-    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private SwitchoverRules() {}
 
@@ -70,7 +70,7 @@ final class SwitchoverRules {
         if (request == null) {
             return null;
         }
-        Switchover begun = begun(seen, request);
+        SwitchoverProgress begun = progress(seen, request);
         String impossible = whyImpossible(seen, view, request, status);
         if (impossible != null && begun != null && isPostponed(seen, view, request, begun)) {
             // The candidate may be restarting in order to copy a slot, or may be lagging briefly.
@@ -82,8 +82,8 @@ final class SwitchoverRules {
         }
         boolean mayAnswerYet =
                 whyWrong(seen, request) == null
-                        && SwitchoverCheck.isAnybodySilent(request, seen.peers())
-                        && (begun == null || !Plans.passed(seen, begun.at(), ANSWER_PATIENCE));
+                        && SwitchoverCheck.isAnyUnreachable(request, seen.peers())
+                        && (begun == null || !Plans.passed(seen, begun.at(), RESPONSE_TIMEOUT));
         if (impossible != null && !mayAnswerYet) {
             return cleared(seen, request, impossible);
         }
@@ -92,10 +92,10 @@ final class SwitchoverRules {
                             RuleId.SWITCHOVER_PREPARES,
                             request.toString(),
                             Plans.alive(seen, Plans.instance(new PostgresCommand.Checkpoint())),
-                            LOOK_AGAIN)
+                            POLL_INTERVAL)
                     .remembering(
-                            new Remember.Request(
-                                    new Switchover(
+                            new MemoryUpdate.SwitchoverStep(
+                                    new SwitchoverProgress(
                                             request.revision(),
                                             seen.now(),
                                             status.position(),
@@ -106,22 +106,25 @@ final class SwitchoverRules {
                     RuleId.SWITCHOVER_PREPARES,
                     request + ": " + impossible,
                     Plans.alive(seen),
-                    LOOK_AGAIN);
+                    POLL_INTERVAL);
         }
         ControlData control = seen.postgres().control();
         boolean written = control != null && !control.checkpoint().isBefore(begun.from());
         if (!begun.stopping() && !written && !Plans.passed(seen, begun.at(), CHECKPOINT_LIMIT)) {
             return new Decision(
-                    RuleId.SWITCHOVER_PREPARES, request.toString(), Plans.alive(seen), LOOK_AGAIN);
+                    RuleId.SWITCHOVER_PREPARES,
+                    request.toString(),
+                    Plans.alive(seen),
+                    POLL_INTERVAL);
         }
         if (!begun.stopping()
-                && !Plans.passed(seen, begun.at(), STREAM_PATIENCE)
+                && !Plans.passed(seen, begun.at(), STREAM_TIMEOUT)
                 && !streams(seen, view, request, status)) {
             return new Decision(
                     RuleId.SWITCHOVER_PREPARES,
                     request + ", which does not stream yet",
                     Plans.alive(seen),
-                    LOOK_AGAIN);
+                    POLL_INTERVAL);
         }
         String slots = begun.stopping() ? null : whySlotsNotReady(seen, view, request);
         if (slots != null) {
@@ -138,7 +141,7 @@ final class SwitchoverRules {
 
     /// Returns whether a switchover that cannot proceed now still has time to wait.
     private static boolean isPostponed(
-            Observation seen, ClusterView view, FailoverRequest request, Switchover begun) {
+            Observation seen, ClusterView view, FailoverRequest request, SwitchoverProgress begun) {
         if (begun.stopping() || request.leader() == null || whyWrong(seen, request) != null) {
             return false;
         }
@@ -157,7 +160,8 @@ final class SwitchoverRules {
                         Plans.self(seen), SwitchoverCheck.meant(request, seen.config(), view));
     }
 
-    private static Decision stop(Observation seen, FailoverRequest request, Switchover begun) {
+    private static Decision stop(
+            Observation seen, FailoverRequest request, SwitchoverProgress begun) {
         // A failover request, which names no leader, does not wait for any transaction.
         StopOptions options =
                 request.leader() == null ? StopOptions.UNCONDITIONAL : request.options().stop();
@@ -174,7 +178,7 @@ final class SwitchoverRules {
                         request.toString(),
                         Plans.alive(seen, Plans.instance(new PostgresCommand.Stop(StopMode.FAST))),
                         Plans.SOON)
-                .remembering(new Remember.Request(begun.whileStopping()));
+                .remembering(new MemoryUpdate.SwitchoverStep(begun.whileStopping()));
     }
 
     /// Clears a request that is complete or impossible, and reports which of the two applies.
@@ -191,7 +195,7 @@ final class SwitchoverRules {
                         ? "done: %s leads (%s)".formatted(self, request)
                         : "%s: cannot be: %s".formatted(request, impossible),
                 Plans.alive(seen, new Action.ClearFailover(request.revision())),
-                Plans.AT_ONCE);
+                Plans.NO_DELAY);
     }
 
     /// Returns whether a candidate is streaming. The shutdown waits until connected standbys have
@@ -216,8 +220,9 @@ final class SwitchoverRules {
         return false;
     }
 
-    private static @Nullable Switchover begun(Observation seen, FailoverRequest request) {
-        Switchover begun = seen.memory().switchover();
+    private static @Nullable SwitchoverProgress progress(
+            Observation seen, FailoverRequest request) {
+        SwitchoverProgress begun = seen.memory().switchover();
         return begun != null && begun.revision() == request.revision() ? begun : null;
     }
 
@@ -244,7 +249,7 @@ final class SwitchoverRules {
         }
         Duration dueIn = seen.requestDueIn();
         if (dueIn != null
-                && begun(seen, request) == null
+                && progress(seen, request) == null
                 && dueIn.plus(Plans.loopWait(seen).multipliedBy(STALE_AFTER_HALVES).dividedBy(2))
                         .isNegative()) {
             return "its time has passed";
@@ -264,7 +269,7 @@ final class SwitchoverRules {
     /// if the server is down for another reason.
     static @Nullable Decision stopped(Observation seen, ClusterView view) {
         FailoverRequest request = due(seen, view);
-        Switchover begun = request == null ? null : begun(seen, request);
+        SwitchoverProgress begun = request == null ? null : progress(seen, request);
         ControlData control = seen.postgres().control();
         boolean inOrder = control != null && control.state() == ControlState.SHUT_DOWN;
         if (request == null || begun == null || !begun.stopping() || !inOrder) {
@@ -273,8 +278,8 @@ final class SwitchoverRules {
         return new Decision(
                 RuleId.SWITCHOVER_HANDS_OVER,
                 request.toString(),
-                Plans.handOver(seen, "switchover " + request),
-                Plans.AT_ONCE);
+                Plans.stepDown(seen, "switchover " + request),
+                Plans.NO_DELAY);
     }
 
     /// Returns how a running standby handles a request while there is no leader, or null if the
@@ -283,7 +288,7 @@ final class SwitchoverRules {
         FailoverRequest request = due(seen, view);
         boolean isSwitchover = request != null && request.leader() != null;
         boolean doubted =
-                seen.knowledge().doubt().since() != null
+                seen.knowledge().suspicion().since() != null
                         || view.initialization() instanceof Initialization.Absent;
         if (request == null || (isSwitchover && doubted)) {
             // Only a manual failover, which names a candidate but no leader, overrides a stale DCS.
@@ -341,7 +346,7 @@ final class SwitchoverRules {
                         view,
                         status,
                         withoutLeader(seen, request),
-                        LeaderRace.Lag.ANY);
+                        LeaderRace.LagLimit.ANY);
         return whyNot == null ? null : awaits(seen, request, whyNot);
     }
 
@@ -363,7 +368,7 @@ final class SwitchoverRules {
                         view,
                         status,
                         withoutLeader(seen, request),
-                        LeaderRace.Lag.ANY)
+                        LeaderRace.LagLimit.ANY)
                 : null;
     }
 

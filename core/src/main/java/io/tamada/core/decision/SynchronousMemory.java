@@ -6,7 +6,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.quorum.SyncCandidates;
-import io.tamada.core.quorum.SyncTransition.Reach;
+import io.tamada.core.quorum.SyncTransition.Propagation;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import java.time.Duration;
@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param command standby names that were sent to the server but cannot be effective in all of its
 ///     processes yet.
-/// @param sight the standby names that were observed to be effective on the server.
+/// @param observed the standby names that were observed to be effective on the server.
 /// @param listening the start time of the postmaster whose checkpointer is known to have set the
 ///     flag; null if there is none, or if commits have stopped waiting since.
 /// @param missingSince since when each standby in the `sync` key has not been streaming, by
 ///     lower-case name.
 public record SynchronousMemory(
-        @Nullable Command command,
-        @Nullable Sight sight,
+        @Nullable SentNames command,
+        @Nullable ObservedNames observed,
         @Nullable String listening,
         SortedMap<String, Monotonic> missingSince) {
 
@@ -45,19 +45,23 @@ public record SynchronousMemory(
     /// and react at once, unless they are waiting for a CPU. Patroni allows 0.1 seconds.
     static final Duration SETTLING = Duration.ofMillis(250);
 
-    private static final Duration SENT_AGAIN_AFTER = Duration.ofSeconds(2);
+    private static final Duration RESEND_INTERVAL = Duration.ofSeconds(2);
 
-    public record Command(StandbyNames names, Monotonic at) {}
+    public record SentNames(StandbyNames names, Monotonic at) {}
 
     /// An observation of the effective standby names.
     ///
-    /// @param life the start time of the postmaster, which distinguishes one run of the server from
-    ///     another.
+    /// @param serverRun the start time of the postmaster, which distinguishes one run of the server
+    ///     from another.
     /// @param written the WAL position when the last server process had applied the names, or the
     ///     current position if that has not happened yet.
     /// @param isEverywhere whether all processes have had time to apply the names.
-    public record Sight(
-            StandbyNames names, String life, Monotonic since, Lsn written, boolean isEverywhere) {}
+    public record ObservedNames(
+            StandbyNames names,
+            String serverRun,
+            Monotonic since,
+            Lsn written,
+            boolean isEverywhere) {}
 
     public static final SynchronousMemory FRESH =
             new SynchronousMemory(null, null, null, Collections.emptySortedMap());
@@ -77,7 +81,7 @@ public record SynchronousMemory(
                             PostgresCommand.SetSynchronousStandbys(StandbyNames names, _))) {
                 memory =
                         new SynchronousMemory(
-                                new Command(names, at),
+                                new SentNames(names, at),
                                 null,
                                 names.waitForNobody() ? null : memory.listening,
                                 missingSince);
@@ -122,11 +126,11 @@ public record SynchronousMemory(
                     status.synchronous().checkpointerListens() ? status.postmasterStart() : null,
                     missing);
         }
-        Sight before =
-                sight != null
-                                && sight.names().equals(names)
-                                && sight.life().equals(status.postmasterStart())
-                        ? sight
+        ObservedNames before =
+                observed != null
+                                && observed.names().equals(names)
+                                && observed.serverRun().equals(status.postmasterStart())
+                        ? observed
                         : null;
         if (before != null && before.isEverywhere()) {
             return new SynchronousMemory(
@@ -135,8 +139,8 @@ public record SynchronousMemory(
         Monotonic since = before == null ? status.askedAt() : before.since();
         // Until all processes have applied the names, some commits are acknowledged under the
         // former names. A standby must have those commits too.
-        Sight now =
-                new Sight(
+        ObservedNames now =
+                new ObservedNames(
                         names,
                         status.postmasterStart(),
                         since,
@@ -146,7 +150,7 @@ public record SynchronousMemory(
     }
 
     /// Returns the standby names under which commits are acknowledged now, or are about to be.
-    StandbyNames inForce(ServerStatus status) {
+    StandbyNames effective(ServerStatus status) {
         return command == null
                 ? StandbyNames.parse(status.synchronous().standbyNames())
                 : command.names();
@@ -155,20 +159,22 @@ public record SynchronousMemory(
     /// Returns the names that were sent so long ago that the server should have applied them, or
     /// null if there are none.
     @Nullable StandbyNames unheard(Monotonic now) {
-        return command != null && now.isAtOrAfter(command.at().plus(SENT_AGAIN_AFTER))
+        return command != null && now.isAtOrAfter(command.at().plus(RESEND_INTERVAL))
                 ? command.names()
                 : null;
     }
 
-    Reach reach() {
-        return sight != null && sight.isEverywhere() ? Reach.EVERYWHERE : Reach.SOME_PROCESSES;
+    Propagation reach() {
+        return observed != null && observed.isEverywhere()
+                ? Propagation.EVERYWHERE
+                : Propagation.SOME_PROCESSES;
     }
 
     /// Returns the lower-case names of the standbys that have flushed all WAL that existed when the
     /// standby names took effect.
     Set<String> caughtUp(ServerStatus status) {
         Set<String> caughtUp = new TreeSet<>();
-        if (sight == null) {
+        if (observed == null) {
             return caughtUp;
         }
         for (ServerStatus.ReplicationConnection connection : status.replication()) {
@@ -177,8 +183,8 @@ public record SynchronousMemory(
             // A priority of zero means that the standby's WAL sender has not applied the new names
             // yet.
             if (flushed != null
-                    && !flushed.isBefore(sight.written())
-                    && (connection.syncPriority() > 0 || sight.names().waitForNobody())) {
+                    && !flushed.isBefore(observed.written())
+                    && (connection.syncPriority() > 0 || observed.names().waitForNobody())) {
                 caughtUp.add(name.toLowerCase(Locale.ROOT));
             }
         }
@@ -187,11 +193,11 @@ public record SynchronousMemory(
 
     /// Returns the standbys in the `sync` key that are disconnected but still have time to
     /// reconnect before they are removed.
-    Set<String> awaited(Monotonic now, Duration patience) {
+    Set<String> awaited(Monotonic now, Duration timeout) {
         Set<String> awaited = new TreeSet<>();
         missingSince.forEach(
                 (name, since) -> {
-                    if (now.isBefore(since.plus(patience))) {
+                    if (now.isBefore(since.plus(timeout))) {
                         awaited.add(name);
                     }
                 });

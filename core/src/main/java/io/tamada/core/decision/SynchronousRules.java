@@ -1,6 +1,6 @@
 package io.tamada.core.decision;
 
-import io.tamada.core.cluster.ClusterConfig.Synchronous;
+import io.tamada.core.cluster.ClusterConfig.SyncSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.SyncState;
@@ -8,7 +8,7 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StandbyNames;
@@ -37,7 +37,7 @@ final class SynchronousRules {
     /// A step that is added to the leader's normal cycle.
     ///
     /// @param server the commands for the server, which run before the writes to the DCS.
-    record Turn(
+    record SyncPlan(
             RuleId rule,
             String because,
             List<Action> server,
@@ -46,11 +46,12 @@ final class SynchronousRules {
 
     /// Returns the next step for a running primary that holds the leader lock, or null if there is
     /// nothing to do.
-    static @Nullable Turn whileLeading(Observation seen, ClusterView view, ServerStatus status) {
-        if (seen.writes().unprovenRenewals() > 0) {
+    static @Nullable SyncPlan whileLeading(
+            Observation seen, ClusterView view, ServerStatus status) {
+        if (seen.writes().unconfirmedRenewals() > 0) {
             return null;
         }
-        Synchronous settings = seen.config().synchronous();
+        SyncSettings settings = seen.config().synchronous();
         if (!settings.isOn()) {
             return off(seen, view, status);
         }
@@ -60,7 +61,7 @@ final class SynchronousRules {
         }
         SynchronousMemory memory = seen.memory().synchronous();
         MemberName self = seen.self().name();
-        StandbyNames inForce = memory.inForce(status);
+        StandbyNames effective = memory.effective(status);
         Set<String> caughtUp = memory.caughtUp(status);
         SyncTarget target =
                 SyncCandidates.choose(
@@ -76,89 +77,90 @@ final class SynchronousRules {
                         view::hasLeft);
         SyncStep step =
                 SyncTransition.next(
-                        new SyncTransition.Facts(
+                        new SyncTransition.SyncInputs(
                                 self,
                                 view.sync(),
                                 seen.writes().sync(),
-                                inForce,
+                                effective,
                                 memory.reach(),
                                 caughtUp),
                         target);
-        String shut = whyShut(seen, view, status, target, caughtUp);
-        ClientGate gate = shut == null ? ClientGate.OPEN : ClientGate.SHUT;
+        String shut = whyConnectionsBlocked(seen, view, status, target, caughtUp);
+        ClientAdmission admission = shut == null ? ClientAdmission.OPEN : ClientAdmission.SHUT;
         List<Action> server = new ArrayList<>();
         if (step instanceof SyncStep.SetNames(StandbyNames names)) {
-            server.add(set(names, gate));
-        } else if (gate != status.synchronous().gate()) {
-            server.add(set(inForce, gate));
+            server.add(set(names, admission));
+        } else if (admission != status.synchronous().admission()) {
+            server.add(set(effective, admission));
         } else {
             StandbyNames unheard = memory.unheard(seen.now());
             if (unheard != null && !status.synchronous().isChanging()) {
-                server.add(set(unheard, gate));
+                server.add(set(unheard, admission));
             }
         }
-        return turn(seen, status, step, target, server, shut);
+        return nextStep(seen, status, step, target, server, shut);
     }
 
-    private static @Nullable Turn off(Observation seen, ClusterView view, ServerStatus status) {
+    private static @Nullable SyncPlan off(Observation seen, ClusterView view, ServerStatus status) {
         List<Action> store =
                 view.sync() == null ? List.of() : List.of(new Action.WriteSync(NOTHING));
-        if (status.synchronous().gate() == ClientGate.SHUT) {
-            return new Turn(
+        if (status.synchronous().admission() == ClientAdmission.SHUT) {
+            return new SyncPlan(
                     RuleId.GATE_OPENS,
                     "",
-                    List.of(set(StandbyNames.NONE, ClientGate.OPEN)),
+                    List.of(set(StandbyNames.NONE, ClientAdmission.OPEN)),
                     store,
                     Plans.SOON);
         }
         return store.isEmpty()
                 ? null
-                : new Turn(RuleId.SYNC_ENDS, "", List.of(), store, Plans.loopWait(seen));
+                : new SyncPlan(RuleId.SYNC_ENDS, "", List.of(), store, Plans.loopWait(seen));
     }
 
-    private static @Nullable Turn turn(
+    private static @Nullable SyncPlan nextStep(
             Observation seen,
             ServerStatus status,
             SyncStep step,
             SyncTarget target,
             List<Action> server,
             @Nullable String shut) {
-        boolean gated = status.synchronous().gate() == ClientGate.SHUT;
+        boolean gated = status.synchronous().admission() == ClientAdmission.SHUT;
         return switch (step) {
             case SyncStep.Publish(SyncState state) ->
-                    new Turn(
+                    new SyncPlan(
                             RuleId.SYNC_PUBLISHES,
                             describe(state),
                             server,
                             List.of(new Action.WriteSync(state)),
-                            Plans.AT_ONCE);
+                            Plans.NO_DELAY);
             case SyncStep.SetNames(StandbyNames names) ->
-                    new Turn(RuleId.SYNC_SETS_NAMES, names.text(), server, List.of(), Plans.SOON);
+                    new SyncPlan(
+                            RuleId.SYNC_SETS_NAMES, names.text(), server, List.of(), Plans.SOON);
             case SyncStep.Await(SyncState state) ->
-                    new Turn(
+                    new SyncPlan(
                             RuleId.SYNC_CATCHES_UP, describe(state), server, List.of(), Plans.SOON);
             case SyncStep.Settled() -> settled(seen, target, server, shut, gated);
         };
     }
 
-    private static @Nullable Turn settled(
+    private static @Nullable SyncPlan settled(
             Observation seen,
             SyncTarget target,
             List<Action> server,
             @Nullable String shut,
             boolean gated) {
         if (shut != null) {
-            return new Turn(RuleId.GATE_SHUT, shut, server, List.of(), Plans.SOON);
+            return new SyncPlan(RuleId.GATE_SHUT, shut, server, List.of(), Plans.SOON);
         }
         if (gated) {
-            return new Turn(RuleId.GATE_OPENS, "", server, List.of(), Plans.SOON);
+            return new SyncPlan(RuleId.GATE_OPENS, "", server, List.of(), Plans.SOON);
         }
         boolean waits = !seen.memory().synchronous().missingSince().isEmpty();
         if (target.waitsForAnyone()) {
-            return new Turn(RuleId.SYNC_BLOCKED, "", server, List.of(), Plans.SOON);
+            return new SyncPlan(RuleId.SYNC_BLOCKED, "", server, List.of(), Plans.SOON);
         }
         if (waits) {
-            return new Turn(
+            return new SyncPlan(
                     RuleId.SYNC_AWAITS_STANDBY,
                     String.join(", ", seen.memory().synchronous().missingSince().keySet()),
                     server,
@@ -167,7 +169,7 @@ final class SynchronousRules {
         }
         return server.isEmpty()
                 ? null
-                : new Turn(
+                : new SyncPlan(
                         RuleId.SYNC_SETS_NAMES,
                         "once more, the server has not taken them",
                         server,
@@ -178,13 +180,13 @@ final class SynchronousRules {
     /// Returns why client connections must stay blocked, or null if they may be accepted. The block
     /// is set only when a server starts. This method keeps it until every member that can be
     /// elected has the commits that clients would see.
-    private static @Nullable String whyShut(
+    private static @Nullable String whyConnectionsBlocked(
             Observation seen,
             ClusterView view,
             ServerStatus status,
             SyncTarget target,
             Set<String> caughtUp) {
-        if (status.synchronous().gate() == ClientGate.OPEN) {
+        if (status.synchronous().admission() == ClientAdmission.OPEN) {
             return null;
         }
         SyncState published = view.sync();
@@ -209,7 +211,7 @@ final class SynchronousRules {
     /// @return null if synchronous mode is off.
     static @Nullable Decision beforePromotion(
             Observation seen, ServerStatus status, Timeline next, List<Action> before) {
-        Synchronous settings = seen.config().synchronous();
+        SyncSettings settings = seen.config().synchronous();
         if (!settings.isOn()) {
             return null;
         }
@@ -218,7 +220,7 @@ final class SynchronousRules {
             return new Decision(
                     RuleId.SYNC_PREPARES,
                     alone.text(),
-                    Plans.alive(seen, set(alone, ClientGate.OPEN)),
+                    Plans.alive(seen, set(alone, ClientAdmission.OPEN)),
                     Plans.SOON);
         }
         List<Action> plan = new ArrayList<>();
@@ -263,8 +265,8 @@ final class SynchronousRules {
                                                 new SyncState(
                                                         seen.self().name().value(), equals, 0)),
                                         release),
-                        Plans.AT_ONCE)
-                .remembering(new Remember.MadeRoom());
+                        Plans.NO_DELAY)
+                .remembering(new MemoryUpdate.Yielded());
     }
 
     /// Returns the members that have just responded and have all the WAL that this standby has.
@@ -291,7 +293,7 @@ final class SynchronousRules {
     ///
     /// @return null if synchronous mode is off, or if the cluster is not initialized yet.
     static @Nullable Decision beforeStart(Observation seen, ClusterView view) {
-        Synchronous settings = seen.config().synchronous();
+        SyncSettings settings = seen.config().synchronous();
         if (!settings.isOn() || !(view.initialization() instanceof Initialization.Done)) {
             return null;
         }
@@ -299,14 +301,14 @@ final class SynchronousRules {
         SyncState published = view.sync();
         List<Action> plan = new ArrayList<>();
         plan.add(new Action.RenewLease());
-        boolean ownHba = hasGate(seen);
+        boolean ownHba = canBlockConnections(seen);
         if (published != null && published.isLeader(self) && ownHba) {
-            plan.add(set(covering(published, settings), ClientGate.SHUT));
+            plan.add(set(covering(published, settings), ClientAdmission.SHUT));
         } else {
             // Either connections cannot be blocked, or the `sync` key does not name this leader
             // yet. No other member may be elected until standbys have caught up.
             plan.add(new Action.WriteSync(SyncState.leaderOnly(self)));
-            plan.add(set(alone(settings), ClientGate.OPEN));
+            plan.add(set(alone(settings), ClientAdmission.OPEN));
         }
         plan.add(Plans.instance(new PostgresCommand.StartAsPrimary()));
         plan.add(new Action.PublishMember(Plans.starting(seen)));
@@ -318,18 +320,18 @@ final class SynchronousRules {
     /// cluster, and commits that were acknowledged here would be lost. Client connections are
     /// therefore blocked until then.
     static List<Action> beforeFirstStart(Observation seen, ClusterView view) {
-        Synchronous settings = seen.config().synchronous();
+        SyncSettings settings = seen.config().synchronous();
         SyncState published = view.sync();
         StandbyNames names = settings.isOn() ? alone(settings) : StandbyNames.NONE;
         if (settings.isOn() && published != null && published.isLeader(seen.self().name())) {
             names = covering(published, settings);
         }
-        return hasGate(seen) ? List.of(set(names, ClientGate.SHUT)) : List.of();
+        return canBlockConnections(seen) ? List.of(set(names, ClientAdmission.SHUT)) : List.of();
     }
 
     /// Returns whether the agent can block client connections. It cannot if `hba_file` is set,
     /// because it never modifies a file that the user manages.
-    private static boolean hasGate(Observation seen) {
+    private static boolean canBlockConnections(Observation seen) {
         return !seen.config().postgres().parameters().containsKey("hba_file");
     }
 
@@ -349,21 +351,21 @@ final class SynchronousRules {
         return voters > published.quorum();
     }
 
-    private static StandbyNames alone(Synchronous settings) {
+    private static StandbyNames alone(SyncSettings settings) {
         return settings.strict() ? StandbyNames.BLOCKED : StandbyNames.NONE;
     }
 
     /// Returns the weakest value of `synchronous_standby_names` that still keeps the guarantee of
     /// the `sync` key.
-    private static StandbyNames covering(SyncState published, Synchronous settings) {
+    private static StandbyNames covering(SyncState published, SyncSettings settings) {
         int voters = published.standbys().size();
         return voters == 0 || published.quorum() >= voters
                 ? alone(settings)
                 : new StandbyNames(voters - published.quorum(), published.standbys());
     }
 
-    private static Action set(StandbyNames names, ClientGate gate) {
-        return Plans.instance(new PostgresCommand.SetSynchronousStandbys(names, gate));
+    private static Action set(StandbyNames names, ClientAdmission admission) {
+        return Plans.instance(new PostgresCommand.SetSynchronousStandbys(names, admission));
     }
 
     private static String describe(SyncState state) {

@@ -83,7 +83,7 @@ public final class TermCauses {
     }
 
     /// Returns whether the leader stepped down on request, or because its agent was shut down.
-    public static boolean isPlanned(LeaderTerm.Turn end) {
+    public static boolean isPlanned(LeaderTerm.Transition end) {
         return end.rule().equals(RuleId.SWITCHOVER_HANDS_OVER.code())
                 || end.rule().equals(RuleId.SHUTDOWN_HANDS_OVER.code());
     }
@@ -101,7 +101,7 @@ public final class TermCauses {
     /// Replaces an unrelated cause for display. Earlier releases stored the most recent decision as
     /// the cause, whatever it was about. A rule code of a later release is kept.
     public static LeaderTerm withoutUnrelated(LeaderTerm term) {
-        LeaderTerm.Turn ended = term.ended();
+        LeaderTerm.Transition ended = term.ended();
         return new LeaderTerm(
                 term.leader(),
                 term.epoch(),
@@ -116,15 +116,17 @@ public final class TermCauses {
         return explainsEnd(rule) || rule == RuleId.DEPOSED_PRIMARY_STOPS;
     }
 
-    private static LeaderTerm.Turn related(
-            LeaderTerm.Turn turn, Predicate<RuleId> isRelated, String otherwise) {
+    private static LeaderTerm.Transition related(
+            LeaderTerm.Transition transition, Predicate<RuleId> isRelated, String otherwise) {
         boolean unrelated =
-                turn.rule().isEmpty()
+                transition.rule().isEmpty()
                         || Stream.of(RuleId.values())
                                 .anyMatch(
                                         rule ->
-                                                rule.code().equals(turn.rule())
+                                                rule.code().equals(transition.rule())
                                                         && !isRelated.test(rule));
-        return unrelated ? new LeaderTerm.Turn(turn.at(), LEASE, otherwise, "") : turn;
+        return unrelated
+                ? new LeaderTerm.Transition(transition.at(), LEASE, otherwise, "")
+                : transition;
     }
 }

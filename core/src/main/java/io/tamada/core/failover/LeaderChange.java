@@ -16,9 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @param inTransition the members that are stopped or not streaming only because of this change.
 /// @param detail what is happening, as a clause without a final period.
 public record LeaderChange(
-        Kind kind, Phase phase, List<String> candidates, Set<String> inTransition, String detail) {
+        LeaderChangeKind kind,
+        LeaderChangePhase phase,
+        List<String> candidates,
+        Set<String> inTransition,
+        String detail) {
 
-    public enum Kind {
+    public enum LeaderChangeKind {
         FAILOVER,
         SWITCHOVER;
 
@@ -27,7 +31,7 @@ public record LeaderChange(
         }
     }
 
-    public enum Phase {
+    public enum LeaderChangePhase {
         /// The leader is stepping down.
         STEP_DOWN,
         /// The leader has failed, and its lease has not expired yet.
@@ -71,8 +75,8 @@ public record LeaderChange(
     /// @param sinceElection how long its successor has held the lock; null if that is not known.
     public record Predecessor(String name, boolean planned, @Nullable Duration sinceElection) {}
 
-    public String sentence() {
-        return (kind == Kind.FAILOVER ? "Failover" : "Switchover")
+    public String message() {
+        return (kind == LeaderChangeKind.FAILOVER ? "Failover" : "Switchover")
                 + " in progress: "
                 + detail
                 + ".";
@@ -80,6 +84,6 @@ public record LeaderChange(
 
     /// Whether a failure has left the cluster without a working primary for now.
     public boolean isOutage() {
-        return kind == Kind.FAILOVER && phase != Phase.RECONNECTION;
+        return kind == LeaderChangeKind.FAILOVER && phase != LeaderChangePhase.RECONNECTION;
     }
 }

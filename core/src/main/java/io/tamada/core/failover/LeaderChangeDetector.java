@@ -7,8 +7,8 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.failover.LeaderChange.Evidence;
-import io.tamada.core.failover.LeaderChange.Kind;
-import io.tamada.core.failover.LeaderChange.Phase;
+import io.tamada.core.failover.LeaderChange.LeaderChangeKind;
+import io.tamada.core.failover.LeaderChange.LeaderChangePhase;
 import io.tamada.core.failover.LeaderChange.Predecessor;
 import io.tamada.core.lease.LeaseState;
 import io.tamada.core.lease.LeaseTiming;
@@ -110,7 +110,7 @@ public final class LeaderChangeDetector {
                                                 && !member.tags().noStream())
                         .toList();
         return isOverdue(key, timing(key).loopWait())
-                || (!running.isEmpty() && running.stream().noneMatch(Member::saysThatItStreams));
+                || (!running.isEmpty() && running.stream().noneMatch(Member::reportsStreaming));
     }
 
     /// Joins names as in "db1, db2 or db3".
@@ -156,8 +156,8 @@ public final class LeaderChangeDetector {
         }
         LeaseState lease = lease(key);
         return new LeaderChange(
-                Kind.FAILOVER,
-                Phase.LEASE_EXPIRY,
+                LeaderChangeKind.FAILOVER,
+                LeaderChangePhase.LEASE_EXPIRY,
                 next,
                 inTransition(""),
                 "the leader %s is not responding. Unless it recovers, its lease expires within %d s, and then %s takes over"
@@ -174,8 +174,8 @@ public final class LeaderChangeDetector {
         return next.isEmpty()
                 ? null
                 : new LeaderChange(
-                        Kind.SWITCHOVER,
-                        Phase.STEP_DOWN,
+                        LeaderChangeKind.SWITCHOVER,
+                        LeaderChangePhase.STEP_DOWN,
                         next,
                         inTransition(leader),
                         "%s is %s, and %s takes over"
@@ -190,12 +190,12 @@ public final class LeaderChangeDetector {
         if (next.isEmpty() || (config.pause() && dueRequest() == null)) {
             return null;
         }
-        Kind kind = kind();
+        LeaderChangeKind kind = kind();
         return new LeaderChange(
                 kind,
-                Phase.ELECTION,
+                LeaderChangePhase.ELECTION,
                 next,
-                inTransition(kind == Kind.SWITCHOVER ? formerLeader() : ""),
+                inTransition(kind == LeaderChangeKind.SWITCHOVER ? formerLeader() : ""),
                 "the leader lock is free, and %s takes over".formatted(oneOf(next)));
     }
 
@@ -213,7 +213,7 @@ public final class LeaderChangeDetector {
                         && before.sinceElection() != null
                         && before.sinceElection().compareTo(RECONNECT_TIMEOUT) < 0;
         Set<String> waiting = inTransition(formerLeader());
-        if (kind() == Kind.FAILOVER) {
+        if (kind() == LeaderChangeKind.FAILOVER) {
             // The return of the failed leader is not part of the failover.
             waiting.remove(formerLeader());
         }
@@ -226,7 +226,7 @@ public final class LeaderChangeDetector {
             return promotes
                     ? new LeaderChange(
                             kind(),
-                            Phase.PROMOTION,
+                            LeaderChangePhase.PROMOTION,
                             List.of(),
                             waiting,
                             leader + " is the new leader and is being promoted")
@@ -235,7 +235,7 @@ public final class LeaderChangeDetector {
         return recent && !waiting.isEmpty()
                 ? new LeaderChange(
                         kind(),
-                        Phase.RECONNECTION,
+                        LeaderChangePhase.RECONNECTION,
                         List.of(),
                         waiting,
                         "%s is the new leader, and %s %s connecting to it"
@@ -246,7 +246,7 @@ public final class LeaderChangeDetector {
                 : null;
     }
 
-    private Kind kind() {
+    private LeaderChangeKind kind() {
         FailoverRequest request = dueRequest();
         Predecessor before = evidence.predecessor();
         // A leader that died during a switchover has lost its member key together with the lock.
@@ -254,7 +254,9 @@ public final class LeaderChangeDetector {
                 request != null
                         && request.leader() != null
                         && view.member(request.leader()) != null;
-        return asked || (before != null && before.planned()) ? Kind.SWITCHOVER : Kind.FAILOVER;
+        return asked || (before != null && before.planned())
+                ? LeaderChangeKind.SWITCHOVER
+                : LeaderChangeKind.FAILOVER;
     }
 
     /// Empty if it is not known.
@@ -295,7 +297,7 @@ public final class LeaderChangeDetector {
                             : member.state() == MemberState.RUNNING;
             if (expected
                     && !evidence.unreachable().contains(name)
-                    && MemberHealth.trouble(view, member) != null) {
+                    && MemberHealth.problem(view, member) != null) {
                 names.add(name);
             }
         }

@@ -31,11 +31,11 @@ public final class LeaderRace {
             ClusterView view,
             ServerStatus own,
             List<PeerReport> peers) {
-        return whyStandbyMayNotLead(self, tags, config, view, own, peers, Lag.BOUNDED);
+        return whyStandbyMayNotLead(self, tags, config, view, own, peers, LagLimit.BOUNDED);
     }
 
     /// Whether `maximum_lag_on_failover` counts; not where somebody has asked for a failover.
-    public enum Lag {
+    public enum LagLimit {
         BOUNDED,
         ANY
     }
@@ -47,7 +47,7 @@ public final class LeaderRace {
             ClusterView view,
             ServerStatus own,
             List<PeerReport> peers,
-            Lag lag) {
+            LagLimit lag) {
         String barred = whyMemberMayNotLead(tags, config, view);
         if (barred == null) {
             barred = SyncRace.whyForbidden(self, config, view);
@@ -86,9 +86,9 @@ public final class LeaderRace {
     /// lists may be the only ones that can ever lead, so the bound would keep them waiting for a
     /// dead leader.
     public static @Nullable String whyTooFarBehind(
-            ClusterConfig config, ClusterView view, ServerStatus own, Lag lag) {
+            ClusterConfig config, ClusterView view, ServerStatus own, LagLimit lag) {
         long lagBytes = view.status().optime().bytesSince(own.position());
-        boolean isBounded = lag == Lag.BOUNDED && SyncRace.active(config, view) == null;
+        boolean isBounded = lag == LagLimit.BOUNDED && SyncRace.active(config, view) == null;
         if (isBounded && lagBytes > config.maximumLagOnFailoverBytes()) {
             return "it is %d bytes behind the last known position of the leader; maximum_lag_on_failover is %d"
                     .formatted(lagBytes, config.maximumLagOnFailoverBytes());

@@ -1,10 +1,10 @@
 package io.tamada.core.fencing;
 
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.time.Monotonic;
 
 /// When the outer rungs of the ladder may be told to stand down.
@@ -20,27 +20,27 @@ public final class Disarming {
     public static boolean isSafe(LocalPostgres postgres) {
         return switch (postgres.process()) {
             case ServerProcess.Down _ ->
-                    !(postgres.operation() instanceof Operation.Running(Kind kind, _, _)
+                    !(postgres.task() instanceof ServerTask.Running(TaskKind kind, _, _)
                             && makesPrimary(kind));
             case ServerProcess.NotAnswering _ -> false;
             case ServerProcess.Answering(ServerStatus status) ->
                     status.inRecovery()
                             && !postgres.promotionAsked()
-                            && !mayBePromoted(postgres.operation(), status);
+                            && !mayBePromoted(postgres.task(), status);
         };
     }
 
-    private static boolean mayBePromoted(Operation operation, ServerStatus status) {
-        return switch (operation) {
-            case Operation.None() -> false;
-            case Operation.Running(Kind kind, _, _) -> makesPrimary(kind);
-            case Operation.Failed(Kind kind, _, _, _) -> makesPrimary(kind);
-            case Operation.Succeeded(Kind kind, Monotonic at) ->
+    private static boolean mayBePromoted(ServerTask task, ServerStatus status) {
+        return switch (task) {
+            case ServerTask.None() -> false;
+            case ServerTask.Running(TaskKind kind, _, _) -> makesPrimary(kind);
+            case ServerTask.Failed(TaskKind kind, _, _, _) -> makesPrimary(kind);
+            case ServerTask.Succeeded(TaskKind kind, Monotonic at) ->
                     makesPrimary(kind) && status.askedAt().isBefore(at);
         };
     }
 
-    private static boolean makesPrimary(Kind kind) {
+    private static boolean makesPrimary(TaskKind kind) {
         return switch (kind) {
             case PROMOTE, START_AS_PRIMARY -> true;
             case INITDB, PROVISION, START_AS_STANDBY, STOP, CLONE, REWIND, PRE_PROMOTE -> false;

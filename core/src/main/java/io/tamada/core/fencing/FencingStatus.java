@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// @param guard the process that ends the server when the deadline passes, whatever has become of
 ///     the agent.
 /// @param watchdog the kernel's watchdog, which resets the machine.
-public record FencingStatus(Rung guard, Rung watchdog) {
+public record FencingStatus(Layer guard, Layer watchdog) {
 
     /// Whether a rung is wanted; the words are Patroni's for its watchdog.
-    public enum Mode {
+    public enum FencingMode {
         OFF,
         /// Used where it is there; its absence is told and otherwise borne.
         AUTOMATIC,
@@ -20,7 +20,7 @@ public record FencingStatus(Rung guard, Rung watchdog) {
         REQUIRED
     }
 
-    public enum State {
+    public enum LayerState {
         OFF,
         /// There, and standing down.
         READY,
@@ -36,26 +36,27 @@ public record FencingStatus(Rung guard, Rung watchdog) {
     /// @param missingSince since when it is unavailable; null when it is not.
     /// @param kills how many processes it has killed.
     /// @param repairs how often it had to be started anew.
-    public record Rung(
-            Mode mode,
-            State state,
+    public record Layer(
+            FencingMode mode,
+            LayerState state,
             @Nullable String reason,
             @Nullable Monotonic missingSince,
             long kills,
             long repairs) {
 
-        public static final Rung OFF = new Rung(Mode.OFF, State.OFF, null, null, 0, 0);
+        public static final Layer OFF =
+                new Layer(FencingMode.OFF, LayerState.OFF, null, null, 0, 0);
 
-        public static Rung unavailable(Mode mode, String reason, Monotonic since) {
-            return new Rung(mode, State.UNAVAILABLE, reason, since, 0, 0);
+        public static Layer unavailable(FencingMode mode, String reason, Monotonic since) {
+            return new Layer(mode, LayerState.UNAVAILABLE, reason, since, 0, 0);
         }
 
         boolean isNeededAndMissing() {
-            return mode == Mode.REQUIRED && state == State.UNAVAILABLE;
+            return mode == FencingMode.REQUIRED && state == LayerState.UNAVAILABLE;
         }
     }
 
-    public static final FencingStatus OFF = new FencingStatus(Rung.OFF, Rung.OFF);
+    public static final FencingStatus OFF = new FencingStatus(Layer.OFF, Layer.OFF);
 
     /// Why a member that stands so may not lead, in words for an operator; null when nothing
     /// speaks against it.
@@ -71,12 +72,12 @@ public record FencingStatus(Rung guard, Rung watchdog) {
 
     /// Whether a rung that is required has been missing for so long that it will not come back by
     /// itself.
-    public boolean isGoneForGood(Monotonic now, Duration patience) {
-        return isMissingFor(guard, now, patience) || isMissingFor(watchdog, now, patience);
+    public boolean isPermanentlyMissing(Monotonic now, Duration timeout) {
+        return isMissingFor(guard, now, timeout) || isMissingFor(watchdog, now, timeout);
     }
 
-    private static boolean isMissingFor(Rung rung, Monotonic now, Duration patience) {
-        Monotonic since = rung.missingSince();
-        return rung.isNeededAndMissing() && since != null && now.isAtOrAfter(since.plus(patience));
+    private static boolean isMissingFor(Layer layer, Monotonic now, Duration timeout) {
+        Monotonic since = layer.missingSince();
+        return layer.isNeededAndMissing() && since != null && now.isAtOrAfter(since.plus(timeout));
     }
 }

@@ -51,7 +51,7 @@ public final class SourceChoice {
                 && !member.name().equals(leader.name())
                 && member.state() == MemberState.RUNNING
                 && member.role() == MemberRole.REPLICA
-                && member.saysThatItStreams()
+                && member.reportsStreaming()
                 && member.timeline() != null
                 && member.timeline().equals(leader.timeline())
                 && Upstream.ofConnUrl(member.connUrl()) != null;

@@ -17,7 +17,7 @@ public sealed interface LeaderLease {
 
     /// The leader key names this member, but with a lease that this process did not win: an
     /// earlier life of this agent, or a stranger of the same name.
-    record FormerLife() implements LeaderLease {}
+    record PreviousRun() implements LeaderLease {}
 
     record HeldByOther(MemberName leader) implements LeaderLease {}
 

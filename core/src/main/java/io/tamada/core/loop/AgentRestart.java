@@ -3,7 +3,7 @@ package io.tamada.core.loop;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +33,14 @@ public final class AgentRestart {
         if (last.storeFailure() != null) {
             return "etcd does not answer";
         }
-        if (last.postgres().operation() instanceof Operation.Running) {
+        if (last.postgres().task() instanceof ServerTask.Running) {
             return "an operation on the server is under way";
         }
         if (!last.postgres().mayBePrimary() || last.config().pause()) {
             return null;
         }
-        if (last.fencing().guard().state() != FencingStatus.State.ARMED
-                && last.fencing().watchdog().state() != FencingStatus.State.ARMED) {
+        if (last.fencing().guard().state() != FencingStatus.LayerState.ARMED
+                && last.fencing().watchdog().state() != FencingStatus.LayerState.ARMED) {
             return "neither guard nor watchdog would end this primary if no agent came back";
         }
         return term == null

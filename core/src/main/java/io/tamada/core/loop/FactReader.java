@@ -3,15 +3,15 @@ package io.tamada.core.loop;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
-import io.tamada.core.decision.Memory;
+import io.tamada.core.decision.LoopMemory;
 import io.tamada.core.decision.Observation;
-import io.tamada.core.decision.PeerQuestions;
+import io.tamada.core.decision.PeerPolling;
 import io.tamada.core.decision.RunMode;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberProfile;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
@@ -34,28 +34,28 @@ final class FactReader {
     /// server unless a successor responds within this time.
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(500);
 
-    private final HaLoop.Ports ports;
+    private final HaLoop.LoopPorts ports;
     private final Supplier<RunMode> runMode;
     private final WriteDeadline deadline;
     private final PlanRunner runner;
-    private final Fence fence;
-    private final Failsafe failsafe;
-    private final RecordKeeper records;
-    private final ConfigInForce config;
+    private final FencingCoordinator fence;
+    private final FailsafeCoordinator failsafe;
+    private final ClusterRecorder records;
+    private final EffectiveConfig config;
     private final LastLeaderKeys lostKeys;
-    private final Rivals rivals;
+    private final RaceCandidates rivals;
     private @Nullable ClusterView lastView;
     private @Nullable Monotonic lastViewAt;
 
     FactReader(
-            HaLoop.Ports ports,
+            HaLoop.LoopPorts ports,
             Supplier<RunMode> runMode,
             WriteDeadline deadline,
             PlanRunner runner,
-            Fence fence,
-            Failsafe failsafe,
-            RecordKeeper records,
-            ConfigInForce config) {
+            FencingCoordinator fence,
+            FailsafeCoordinator failsafe,
+            ClusterRecorder records,
+            EffectiveConfig config) {
         this.ports = ports;
         this.runMode = runMode;
         this.deadline = deadline;
@@ -65,7 +65,7 @@ final class FactReader {
         this.records = records;
         this.config = config;
         this.lostKeys = new LastLeaderKeys(records.record());
-        this.rivals = new Rivals(records);
+        this.rivals = new RaceCandidates(records);
     }
 
     /// Returns the last state that was read from the DCS, or null if no read has succeeded yet.
@@ -85,32 +85,32 @@ final class FactReader {
     /// Returns the observation for this cycle.
     ///
     /// @param memory the memory as the previous cycle left it.
-    Observation read(MemberProfile self, Memory memory, Monotonic askedAt) {
+    Observation read(MemberProfile self, LoopMemory memory, Monotonic askedAt) {
         return read(self, memory, askedAt, true);
     }
 
     private Observation read(
-            MemberProfile self, Memory memory, Monotonic askedAt, boolean isFirst) {
+            MemberProfile self, LoopMemory memory, Monotonic askedAt, boolean isFirst) {
         LocalPostgres before = ports.postgres().observe();
-        ports.knowledge().board().observed(before.mayBePrimary());
-        ReadOutcome read = ports.store().read(runner.timeout(config.timing(self, lastView)));
+        ports.knowledge().failsafeState().observed(before.mayBePrimary());
+        ReadResult read = ports.store().read(runner.timeout(config.timing(self, lastView)));
         ClusterView view = null;
         String storeFailure = null;
         boolean holdsInitialization = false;
         switch (read) {
-            case ReadOutcome.View(ClusterView fresh, _, boolean claim) -> {
+            case ReadResult.View(ClusterView fresh, _, boolean claim) -> {
                 holdsInitialization = claim;
                 view = trusted(fresh, self);
                 lastView = view;
                 lastViewAt = askedAt;
             }
-            case ReadOutcome.Unreachable(String reason) -> {
+            case ReadResult.Unreachable(String reason) -> {
                 storeFailure = reason;
-                config.storeIsAway(self);
+                config.dcsUnavailable(self);
             }
         }
         LocalPostgres postgres = ports.postgres().observe();
-        tellConsent(read, postgres);
+        updateFailsafeState(read, postgres);
         LeaderLease lease = runner.lease(read, self.name());
         if (isFirst
                 && lease instanceof LeaderLease.HeldByOther
@@ -127,14 +127,14 @@ final class FactReader {
                 ports.time().now());
         Monotonic peersAskedAt = ports.time().now();
         List<PeerReport> peers =
-                PeerQuestions.areNeeded(
+                PeerPolling.areNeeded(
                                 view,
                                 dueIn(view),
                                 pauseEndsIn(),
                                 postgres,
                                 self.name(),
-                                records.doubt())
-                        ? ports.peers().ask(rivals.members(), peerTimeout(postgres, lease))
+                                records.suspicion())
+                        ? ports.peers().query(rivals.members(), peerTimeout(postgres, lease))
                         : List.of();
         records.heard(peers);
         // An unreachable member delays all responses. A leader whose lease expires during that
@@ -158,12 +158,12 @@ final class FactReader {
                         records.barredUntil(),
                         records.record(),
                         failsafe.voters(config.current(), lastView, self.name()),
-                        runner.provenSentAt(),
-                        records.doubt()),
+                        runner.confirmedSentAt(),
+                        records.suspicion()),
                 runner.writes(),
                 dueIn(view),
                 pauseEndsIn(),
-                ports.orders().latest(),
+                ports.serverRequests().latest(),
                 peers,
                 memory,
                 ports.poolers().observe());
@@ -187,7 +187,7 @@ final class FactReader {
         ClusterView view =
                 lostKeys.withSlots(
                         lostKeys.complete(
-                                believed, wanted.synchronous().isOn(), records.doubt().since()),
+                                believed, wanted.synchronous().isOn(), records.suspicion().since()),
                         wanted.slots());
         rivals.seen(view, self.name(), config.timing(self, view).ttl(), now);
         failsafe.seen(view);
@@ -209,11 +209,11 @@ final class FactReader {
 
     /// Publishes whether this member may be the leader, which decides how it responds to failsafe
     /// requests. This happens before the rest of the observation is evaluated.
-    private void tellConsent(ReadOutcome read, LocalPostgres postgres) {
+    private void updateFailsafeState(ReadResult read, LocalPostgres postgres) {
         boolean mayBePrimary = postgres.mayBePrimary();
-        ports.knowledge().board().observed(mayBePrimary);
-        if (!mayBePrimary && read instanceof ReadOutcome.View(_, boolean holds, _) && !holds) {
-            ports.knowledge().board().unclaim();
+        ports.knowledge().failsafeState().observed(mayBePrimary);
+        if (!mayBePrimary && read instanceof ReadResult.View(_, boolean holds, _) && !holds) {
+            ports.knowledge().failsafeState().unclaim();
         }
     }
 

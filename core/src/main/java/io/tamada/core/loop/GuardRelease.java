@@ -14,18 +14,20 @@ public final class GuardRelease {
 
     /// Returns the leader key to delete in that case, once the guard has found that no process of
     /// the instance remains. Returns null if the lease has to expire instead.
-    public static @Nullable LeaderKey key(Snapshot turn) {
-        ClusterView view = turn.view();
-        if (view == null || view.leader() == null || !(turn.lease() instanceof LeaderLease.Held)) {
+    public static @Nullable LeaderKey key(Snapshot snapshot) {
+        ClusterView view = snapshot.view();
+        if (view == null
+                || view.leader() == null
+                || !(snapshot.lease() instanceof LeaderLease.Held)) {
             return null;
         }
         boolean applies =
-                turn.fencing().guard().state() == FencingStatus.State.ARMED
+                snapshot.fencing().guard().state() == FencingStatus.LayerState.ARMED
                         && EarlyRelease.applies(
-                                turn.config(),
+                                snapshot.config(),
                                 view,
                                 view.leader().name(),
-                                turn.postgres().process());
+                                snapshot.postgres().process());
         return applies ? view.leader() : null;
     }
 }

@@ -5,15 +5,15 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decider;
 import io.tamada.core.decision.Decision;
-import io.tamada.core.decision.Memory;
+import io.tamada.core.decision.LoopMemory;
 import io.tamada.core.decision.Observation;
-import io.tamada.core.decision.OrderProgress;
 import io.tamada.core.decision.RunMode;
+import io.tamada.core.decision.ServerRequestProgress;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberProfile;
-import io.tamada.core.order.OrderBoard;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.LoopJournal;
@@ -21,7 +21,7 @@ import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.Objects;
@@ -37,29 +37,29 @@ import org.jspecify.annotations.Nullable;
 public final class HaLoop {
 
     /// The interfaces through which the HA loop reaches external systems.
-    public record Ports(
+    public record LoopPorts(
             ClusterStore store,
             PostgresControl postgres,
             PeerProbe peers,
             Fencing fencing,
-            StoreLossPorts knowledge,
-            OrderBoard orders,
+            DcsOutagePorts knowledge,
+            ServerRequestSlot serverRequests,
             Poolers poolers,
             TimeSource time,
             LoopJournal journal) {}
 
-    private final Ports ports;
+    private final LoopPorts ports;
     private final Supplier<MemberProfile> profile;
-    private final SnapshotBoard board;
-    private final Fence fence;
-    private final Failsafe failsafe;
-    private final RecordKeeper records;
+    private final SnapshotHolder snapshots;
+    private final FencingCoordinator fence;
+    private final FailsafeCoordinator failsafe;
+    private final ClusterRecorder records;
     private final PlanRunner runner;
     private final FactReader reader;
-    private final Pace pace = new Pace();
+    private final LoopInterval pace = new LoopInterval();
 
     private volatile RunMode runMode = RunMode.RUN;
-    private Memory memory;
+    private LoopMemory memory;
     private @Nullable LeaseTiming lastTiming;
     private @Nullable String lastMissing;
     private Action.@Nullable Exit exitOnceStopped;
@@ -74,20 +74,20 @@ public final class HaLoop {
     /// @param bootstrap the initial dynamic configuration, in case this agent creates the cluster.
     ///     It applies while the DCS has none, so that the first server already starts with it.
     public HaLoop(
-            Ports ports,
+            LoopPorts ports,
             Supplier<MemberProfile> profile,
             UnaryOperator<ClusterConfig> localSettings,
             ClusterConfig bootstrap,
             WriteDeadline deadline,
-            SnapshotBoard board) {
+            SnapshotHolder snapshots) {
         this.ports = ports;
         this.profile = profile;
-        this.board = board;
-        this.fence = new Fence(ports.fencing(), deadline);
-        this.failsafe = new Failsafe(ports.knowledge(), ports.time(), deadline);
-        this.records = new RecordKeeper(ports.knowledge(), ports.time().now());
-        ConfigInForce config =
-                new ConfigInForce(ports.postgres(), records, localSettings, bootstrap);
+        this.snapshots = snapshots;
+        this.fence = new FencingCoordinator(ports.fencing(), deadline);
+        this.failsafe = new FailsafeCoordinator(ports.knowledge(), ports.time(), deadline);
+        this.records = new ClusterRecorder(ports.knowledge(), ports.time().now());
+        EffectiveConfig config =
+                new EffectiveConfig(ports.postgres(), records, localSettings, bootstrap);
         this.runner =
                 new PlanRunner(
                         ports.store(),
@@ -101,7 +101,7 @@ public final class HaLoop {
         this.reader =
                 new FactReader(
                         ports, () -> runMode, deadline, runner, fence, failsafe, records, config);
-        this.memory = Memory.fresh(ports.time().now());
+        this.memory = LoopMemory.fresh(ports.time().now());
     }
 
     /// Requests a shutdown. Starting with the next cycle, the server is stopped and the leader lock
@@ -124,12 +124,12 @@ public final class HaLoop {
         Observation facts = reader.read(profile.get(), memory, began);
         Observation seen = facts.withMemory(memory.seen(facts));
         memory = seen.memory();
-        endOrder(memory.order());
-        tellTiming(seen);
+        finishRequest(memory.serverRequest());
+        logTiming(seen);
         Decision decision = Decider.decide(seen);
-        tell(seen, decision);
-        PlanRunner.Failure failure = run(seen, decision);
-        endInOrder(seen);
+        report(seen, decision);
+        PlanRunner.StepFailure failure = run(seen, decision);
+        exitGracefully(seen);
         Monotonic ended = ports.time().now();
         memory = memory.after(decision, failure == null, ended, seen.timing().ttl());
         publish(seen, decision, ended);
@@ -139,34 +139,34 @@ public final class HaLoop {
         return pace.sleep(
                 decision,
                 failure != null,
-                hasBegunOperation(seen, decision),
+                hasStartedTask(seen, decision),
                 runner.renewalDue(seen.timing()),
                 began,
                 ended);
     }
 
-    private void endOrder(@Nullable OrderProgress order) {
-        if (order != null && order.outcome() != null) {
-            ports.orders().end(order.outcome());
+    private void finishRequest(@Nullable ServerRequestProgress progress) {
+        if (progress != null && progress.result() != null) {
+            ports.serverRequests().finish(progress.result());
         }
     }
 
-    private void tellTiming(Observation seen) {
+    private void logTiming(Observation seen) {
         if (seen.view() != null && !seen.timing().equals(lastTiming)) {
             lastTiming = seen.timing();
             ports.journal().timingChanged(seen.timing(), seen.config());
         }
     }
 
-    private void tell(Observation seen, Decision decision) {
-        if (seen.postgres().operation() instanceof Operation.Failed failed) {
+    private void report(Observation seen, Decision decision) {
+        if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             ports.journal().knows(failed.reason());
         }
         ports.journal().decided(decision);
     }
 
-    private PlanRunner.@Nullable Failure run(Observation seen, Decision decision) {
-        PlanRunner.Failure failure =
+    private PlanRunner.@Nullable StepFailure run(Observation seen, Decision decision) {
+        PlanRunner.StepFailure failure =
                 runner.run(
                         decision.plan(),
                         new PlanRunner.Context(
@@ -189,7 +189,7 @@ public final class HaLoop {
     /// Turns an exit into a clean shutdown if this member holds the lease and its server may be a
     /// primary. Otherwise the lease would expire while the server runs unsupervised, and a second
     /// primary would appear.
-    private void endInOrder(Observation seen) {
+    private void exitGracefully(Observation seen) {
         Action.Exit wanted = runner.exit();
         if (wanted != null
                 && runMode == RunMode.RUN
@@ -201,16 +201,16 @@ public final class HaLoop {
         }
     }
 
-    private boolean hasBegunOperation(Observation seen, Decision decision) {
+    private boolean hasStartedTask(Observation seen, Decision decision) {
         return decision.plan().stream().anyMatch(Action.Instance.class::isInstance)
-                && !(seen.postgres().operation() instanceof Operation.Running)
-                && ports.postgres().observe().operation() instanceof Operation.Running;
+                && !(seen.postgres().task() instanceof ServerTask.Running)
+                && ports.postgres().observe().task() instanceof ServerTask.Running;
     }
 
     private void publish(Observation seen, Decision decision, Monotonic now) {
         ClusterView lastView = reader.lastView();
         ticks++;
-        board.publish(
+        snapshots.publish(
                 new Snapshot(
                         now,
                         lastView,
@@ -225,7 +225,7 @@ public final class HaLoop {
                         runner.published(),
                         lastView == null
                                 ? null
-                                : WhyNotLead.of(
+                                : Ineligibility.of(
                                         seen, decision, lastView, memory.rejoinState().note()),
                         failsafe.isActive(now),
                         ticks,

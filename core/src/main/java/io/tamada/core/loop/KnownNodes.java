@@ -1,17 +1,17 @@
 package io.tamada.core.loop;
 
-import io.tamada.core.membership.Greeting;
+import io.tamada.core.membership.DiscoveryResult;
+import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.KnownCluster;
-import io.tamada.core.membership.LastingName;
-import io.tamada.core.membership.LocationAnswer;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.membership.StableHostName;
 import io.tamada.core.membership.ThisNode;
-import io.tamada.core.port.Greeters;
-import io.tamada.core.port.Greeters.Door;
-import io.tamada.core.port.Greeters.Met;
-import io.tamada.core.port.Locations;
+import io.tamada.core.port.HandshakePeers;
+import io.tamada.core.port.HandshakePeers.HandshakeResult;
+import io.tamada.core.port.HandshakePeers.NodeEndpoint;
+import io.tamada.core.port.NodeDiscovery;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,41 +30,41 @@ import org.jspecify.annotations.Nullable;
 /// handshake establishes which node is at an address.
 final class KnownNodes {
 
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration GREET_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
     /// The set of discovered nodes must stay unchanged for this long before a cluster is
     /// bootstrapped.
     private static final Duration STABLE = Duration.ofSeconds(5);
 
-    private final Locations locations;
-    private final Greeters greeters;
+    private final NodeDiscovery locations;
+    private final HandshakePeers handshakePeers;
 
-    private List<LocationAnswer> answers = List.of();
-    private final TreeMap<NodeId, Greeting> met = new TreeMap<>();
+    private List<DiscoveryResult> answers = List.of();
+    private final TreeMap<NodeId, Handshake> met = new TreeMap<>();
 
     /// The node that last responded at each endpoint that is still being probed. A node may have
     /// several endpoints, such as its host name and its listed address. An address may be
     /// reassigned, so it says nothing about the node that had it before.
-    private final Map<Door, NodeId> doors = new LinkedHashMap<>();
+    private final Map<NodeEndpoint, NodeId> endpoints = new LinkedHashMap<>();
 
     private final TreeMap<NodeId, Long> unreachable = new TreeMap<>();
     private @Nullable String ownHost;
     private NavigableSet<String> ownHosts = new TreeSet<>();
     private @Nullable Monotonic sameSince;
 
-    KnownNodes(Locations locations, Greeters greeters) {
+    KnownNodes(NodeDiscovery locations, HandshakePeers handshakePeers) {
         this.locations = locations;
-        this.greeters = greeters;
+        this.handshakePeers = handshakePeers;
     }
 
-    List<LocationAnswer> ask() {
-        answers = locations.ask(ASK_TIMEOUT);
+    List<DiscoveryResult> discover() {
+        answers = locations.discover(DISCOVERY_TIMEOUT);
         return answers;
     }
 
     /// Performs the discovery handshake with every known or listed address.
-    void greet(
+    void handshake(
             ThisNode me,
             Collection<NodeRecord> records,
             @Nullable KnownCluster known,
@@ -79,33 +79,34 @@ final class KnownNodes {
         }
         records.forEach(record -> addresses.put(record.id(), record.address()));
 
-        TreeMap<String, Door> all = new TreeMap<>();
+        TreeMap<String, NodeEndpoint> all = new TreeMap<>();
         add(all, address(me).host(), me.address().apiPort());
         addresses.values().forEach(place -> add(all, place.host(), place.apiPort()));
         listedHosts().forEach(host -> add(all, host, me.address().apiPort()));
 
         TreeSet<NodeId> before = new TreeSet<>(met.keySet());
         met.clear();
-        doors.keySet().retainAll(all.values());
+        endpoints.keySet().retainAll(all.values());
         TreeSet<String> ours = new TreeSet<>();
-        for (Met answer : greeters.greet(List.copyOf(all.values()), GREET_TIMEOUT)) {
-            Greeting greeting = answer.greeting();
-            if (greeting == null) {
+        for (HandshakeResult answer :
+                handshakePeers.handshake(List.copyOf(all.values()), HANDSHAKE_TIMEOUT)) {
+            Handshake handshake = answer.handshake();
+            if (handshake == null) {
                 continue;
             }
-            String host = answer.door().host();
-            doors.put(answer.door(), greeting.id());
-            if (greeting.id().equals(me.id())) {
+            String host = answer.endpoint().host();
+            endpoints.put(answer.endpoint(), handshake.id());
+            if (handshake.id().equals(me.id())) {
                 ours.add(host);
             } else {
-                met.put(greeting.id(), greeting.at(host));
+                met.put(handshake.id(), handshake.at(host));
             }
         }
         meetOurselves(ours, address(me).host());
         if (sameSince == null || !before.equals(met.navigableKeySet())) {
             sameSince = now;
         }
-        look(me, records, wallMillis);
+        update(me, records, wallMillis);
     }
 
     /// Determines this node's own address. A listed address at which this node responds is the one
@@ -123,12 +124,12 @@ final class KnownNodes {
         }
     }
 
-    private static void add(Map<String, Door> all, String host, int port) {
-        all.putIfAbsent(host + " " + port, new Door(host, port));
+    private static void add(Map<String, NodeEndpoint> all, String host, int port) {
+        all.putIfAbsent(host + " " + port, new NodeEndpoint(host, port));
     }
 
     /// Probes all ports of each recorded node that did not respond to the handshake.
-    private void look(ThisNode me, Collection<NodeRecord> records, long wallMillis) {
+    private void update(ThisNode me, Collection<NodeRecord> records, long wallMillis) {
         TreeMap<NodeId, NodeAddress> quiet = new TreeMap<>();
         for (NodeRecord record : records) {
             if (!record.id().equals(me.id()) && !met.containsKey(record.id())) {
@@ -138,13 +139,14 @@ final class KnownNodes {
         List<NodeAddress> silent =
                 quiet.isEmpty()
                         ? List.of()
-                        : greeters.silent(List.copyOf(quiet.values()), GREET_TIMEOUT);
+                        : handshakePeers.unreachable(
+                                List.copyOf(quiet.values()), HANDSHAKE_TIMEOUT);
         quiet.values().retainAll(silent);
         unreachable.keySet().retainAll(quiet.keySet());
         quiet.keySet().forEach(node -> unreachable.putIfAbsent(node, wallMillis));
     }
 
-    List<Greeting> met() {
+    List<Handshake> met() {
         return List.copyOf(met.values());
     }
 
@@ -159,7 +161,7 @@ final class KnownNodes {
         if (me.hostGiven() || ownHost == null) {
             return me.address();
         }
-        LastingName lasting = me.lasting();
+        StableHostName lasting = me.lasting();
         return me.address()
                 .at(
                         lasting != null && lasting.address().equals(ownHost)
@@ -190,7 +192,7 @@ final class KnownNodes {
     /// Returns the nodes at each host, according to the node records and the handshakes.
     Map<String, Set<NodeId>> places(ThisNode me, Collection<NodeRecord> records) {
         Map<String, Set<NodeId>> places = new TreeMap<>();
-        doors.forEach((door, node) -> put(places, door.host(), node));
+        endpoints.forEach((endpoint, node) -> put(places, endpoint.host(), node));
         records.forEach(record -> put(places, record.address().host(), record.id()));
         put(places, address(me).host(), me.id());
         return places;
@@ -209,10 +211,10 @@ final class KnownNodes {
         Set<String> hosts = listedHosts();
         TreeSet<String> alive = new TreeSet<>(ownHosts);
         alive.add(address(me).host());
-        doors.forEach(
-                (door, node) -> {
+        endpoints.forEach(
+                (endpoint, node) -> {
                     if (met.containsKey(node)) {
-                        alive.add(door.host());
+                        alive.add(endpoint.host());
                     }
                 });
         return hosts.stream().anyMatch(alive::contains) ? hosts.size() : 0;
@@ -220,8 +222,8 @@ final class KnownNodes {
 
     private Set<String> listedHosts() {
         TreeSet<String> hosts = new TreeSet<>();
-        for (LocationAnswer answer : answers) {
-            if (answer instanceof LocationAnswer.Listed listed) {
+        for (DiscoveryResult answer : answers) {
+            if (answer instanceof DiscoveryResult.Listed listed) {
                 listed.locations().forEach(location -> hosts.add(location.host()));
             }
         }

@@ -34,7 +34,7 @@ final class LastLeaderKeys {
 
     /// Since when the DCS had been stale at the time when the `sync` key was read; null if it was
     /// not stale.
-    private @Nullable Monotonic syncWithin;
+    private @Nullable Monotonic syncSuspectSince;
 
     /// Creates an instance that can fall back on the cluster record.
     ///
@@ -62,25 +62,25 @@ final class LastLeaderKeys {
         if (!shown.equals(system)) {
             system = shown;
             logicalSlots.clear();
-            ClusterRecord.Said said = recorded(view, shown);
+            ClusterRecord.LastLeaderState reported = recorded(view, shown);
             status =
-                    said.optime().equals(Lsn.ZERO)
+                    reported.optime().equals(Lsn.ZERO)
                             ? ClusterStatus.EMPTY
-                            : new ClusterStatus(said.optime(), new TreeMap<>(), List.of());
-            sync = synchronous ? said.sync() : null;
+                            : new ClusterStatus(reported.optime(), new TreeMap<>(), List.of());
+            sync = synchronous ? reported.sync() : null;
         }
         if (!view.status().equals(ClusterStatus.EMPTY)) {
             status = view.status();
         }
         if (synchronous && view.sync() != null) {
             sync = view.sync();
-            syncWithin = doubtedSince;
+            syncSuspectSince = doubtedSince;
         }
         if (view.leader() != null) {
             return view;
         }
         boolean lacksStatus = !view.status().equals(status);
-        boolean counts = doubtedSince == null || Objects.equals(doubtedSince, syncWithin);
+        boolean counts = doubtedSince == null || Objects.equals(doubtedSince, syncSuspectSince);
         boolean lacksSync = view.sync() == null && sync != null && counts;
         return lacksStatus || lacksSync
                 ? view.withStatus(status).withSync(lacksSync ? sync : view.sync())
@@ -116,11 +116,11 @@ final class LastLeaderKeys {
                 : view.withStatus(new ClusterStatus(status.optime(), all, status.retainSlots()));
     }
 
-    private ClusterRecord.Said recorded(ClusterView view, SystemIdentifier shown) {
+    private ClusterRecord.LastLeaderState recorded(ClusterView view, SystemIdentifier shown) {
         return earlier != null
                         && shown.equals(earlier.system())
                         && earlier.timeline().equals(view.history().current())
-                ? earlier.said()
-                : ClusterRecord.Said.NOTHING;
+                ? earlier.leaderState()
+                : ClusterRecord.LastLeaderState.EMPTY;
     }
 }

@@ -1,13 +1,13 @@
 package io.tamada.core.loop;
 
 import io.tamada.core.membership.AbsenceWatch;
-import io.tamada.core.membership.BeginningFacts;
-import io.tamada.core.membership.BeginningPlan;
-import io.tamada.core.membership.BeginningPlan.Way;
-import io.tamada.core.membership.BeginningPlanner;
+import io.tamada.core.membership.EtcdBootstrapFacts;
+import io.tamada.core.membership.EtcdBootstrapPlan;
+import io.tamada.core.membership.EtcdBootstrapPlan.BootstrapAction;
+import io.tamada.core.membership.EtcdBootstrapPlanner;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdUrls;
-import io.tamada.core.membership.Greeting;
+import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.membership.KnownCluster.KnownNode;
 import io.tamada.core.membership.MembershipChange;
@@ -23,12 +23,12 @@ import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.membership.ThisNode;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.Greeters;
+import io.tamada.core.port.HandshakePeers;
 import io.tamada.core.port.LocalEtcd;
-import io.tamada.core.port.Locations;
 import io.tamada.core.port.MembershipJournal;
+import io.tamada.core.port.NodeDiscovery;
 import io.tamada.core.port.NodeFiles;
 import io.tamada.core.port.NodeRecords;
 import io.tamada.core.port.TimeSource;
@@ -49,9 +49,9 @@ public final class MembershipLoop {
 
     /// The interval between cycles while this node is joining or a membership change is in
     /// progress.
-    private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
+    private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration PAUSE = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     /// The interval between discovery rounds once this node has joined.
     private static final Duration ROUND = Duration.ofSeconds(30);
@@ -59,14 +59,14 @@ public final class MembershipLoop {
     /// For this long after it first reads the member list, a node polls frequently for other nodes
     /// that want to become voting members. Until there are three voting members, the loss of one
     /// makes etcd unavailable.
-    private static final Duration BEGINNING = Duration.ofMinutes(2);
+    private static final Duration BOOTSTRAP_PERIOD = Duration.ofMinutes(2);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// The interfaces through which the membership loop reaches external systems.
-    public record Ports(
-            Locations locations,
-            Greeters greeters,
+    public record MembershipPorts(
+            NodeDiscovery discovery,
+            HandshakePeers handshakePeers,
             LocalEtcd etcd,
             EtcdCluster cluster,
             NodeRecords records,
@@ -77,33 +77,33 @@ public final class MembershipLoop {
     /// The pure planning functions, one for this node's own etcd member and one for the whole
     /// cluster.
     public record Planners(
-            Function<BeginningFacts, BeginningPlan> own,
+            Function<EtcdBootstrapFacts, EtcdBootstrapPlan> own,
             Function<MembershipFacts, MembershipPlan> all) {
 
         public static final Planners USUAL =
-                new Planners(BeginningPlanner::plan, MembershipPlanner::plan);
+                new Planners(EtcdBootstrapPlanner::plan, MembershipPlanner::plan);
 
         /// Planners for a dry run, which report the changes to other members but do not make them.
         public static final Planners DRY =
                 new Planners(
-                        BeginningPlanner::plan,
+                        EtcdBootstrapPlanner::plan,
                         facts ->
                                 new MembershipPlan(
                                         MembershipPlanner.plan(facts).step(),
                                         new MembershipChange.Nothing()));
     }
 
-    private final Ports ports;
+    private final MembershipPorts ports;
     private final MembershipSettings settings;
     private final Supplier<ThisNode> thisNode;
-    private final MembershipBoard board;
+    private final MembershipStatusHolder membershipStatus;
     private final Planners planners;
     private final KnownNodes knownNodes;
     private final AbsenceWatch watch;
-    private final MembershipTurn turn;
+    private final MembershipCoordinator coordinator;
     private final RecoveryWatch recovery;
 
-    private BeginningFacts.Trace trace = BeginningFacts.Trace.NONE;
+    private EtcdBootstrapFacts.ClusterTrace trace = EtcdBootstrapFacts.ClusterTrace.NONE;
     private @Nullable KnownCluster known;
     private @Nullable Members members;
     private List<NodeRecord> records = List.of();
@@ -114,38 +114,39 @@ public final class MembershipLoop {
     private int missing;
 
     public MembershipLoop(
-            Ports ports,
+            MembershipPorts ports,
             MembershipSettings settings,
             Supplier<ThisNode> thisNode,
-            MembershipBoard board) {
-        this(ports, settings, thisNode, board, Planners.USUAL);
+            MembershipStatusHolder membershipStatus) {
+        this(ports, settings, thisNode, membershipStatus, Planners.USUAL);
     }
 
     /// Creates a loop with other planners, for a dry run or to test the effect of a faulty planner.
     public MembershipLoop(
-            Ports ports,
+            MembershipPorts ports,
             MembershipSettings settings,
             Supplier<ThisNode> thisNode,
-            MembershipBoard board,
+            MembershipStatusHolder membershipStatus,
             Planners planners) {
         this.ports = ports;
         this.settings = settings;
         this.thisNode = thisNode;
-        this.board = board;
+        this.membershipStatus = membershipStatus;
         this.planners = planners;
-        this.knownNodes = new KnownNodes(ports.locations(), ports.greeters());
-        this.watch = new AbsenceWatch(settings.silenceBeforeRemoval());
-        this.turn = new MembershipTurn(ports, settings, planners.all());
+        this.knownNodes = new KnownNodes(ports.discovery(), ports.handshakePeers());
+        this.watch = new AbsenceWatch(settings.removalDelay());
+        this.coordinator = new MembershipCoordinator(ports, settings, planners.all());
         this.recovery = new RecoveryWatch(ports.cluster());
         switch (ports.files().read()) {
-            case NodeFiles.Memory.None _ -> {}
-            case NodeFiles.Memory.Known(KnownCluster cluster) -> {
+            case NodeFiles.StoredCluster.None _ -> {}
+            case NodeFiles.StoredCluster.Known(KnownCluster cluster) -> {
                 known = cluster;
                 if (cluster.clusterId() != 0) {
-                    trace = BeginningFacts.Trace.CLUSTER;
+                    trace = EtcdBootstrapFacts.ClusterTrace.CLUSTER;
                 }
             }
-            case NodeFiles.Memory.Unreadable _ -> trace = BeginningFacts.Trace.UNREADABLE;
+            case NodeFiles.StoredCluster.Unreadable _ ->
+                    trace = EtcdBootstrapFacts.ClusterTrace.UNREADABLE;
         }
     }
 
@@ -155,54 +156,54 @@ public final class MembershipLoop {
     public Duration tick() {
         ThisNode me = thisNode.get();
         meet(me);
-        BeginningFacts.Disk disk = disk();
+        EtcdBootstrapFacts.DiskState disk = disk();
         recovery.poll(known);
         readMembers(me, disk);
         if (recovery.isSuperseded(members)) {
             return stopSuperseded(me);
         }
-        BeginningFacts facts = facts(me, disk);
-        BeginningPlan own = planners.own().apply(facts);
+        EtcdBootstrapFacts facts = facts(me, disk);
+        EtcdBootstrapPlan own = planners.own().apply(facts);
         if (recovery.delaysStart(ports.etcd().observe().running(), ports.time().now())
-                && own.way() instanceof Way.GoOn) {
+                && own.action() instanceof BootstrapAction.Resume) {
             own =
-                    new BeginningPlan(
+                    new EtcdBootstrapPlan(
                             new MembershipStep(MembershipRule.AWAITS_LEARNER, "", List.of()),
-                            new Way.Wait());
+                            new BootstrapAction.Wait());
         }
         follow(own, me);
 
         MembershipStep told = own.step();
-        boolean hurried = isOnItsWay(own);
+        boolean hurried = isJoining(own);
         if (members != null
                 && knownNodes.knowsAddress(me)
                 && own.step().rule() != MembershipRule.HAS_LEFT) {
-            boolean lost = BeginningPlanner.lostMember(facts) != null;
+            boolean lost = EtcdBootstrapPlanner.lostMember(facts) != null;
             if (writeRecord(me, lost) && readRecords()) {
                 remember(me, members);
-                MembershipTurn.Result result = lookAfterAll(me, members, lost);
+                MembershipCoordinator.CoordinationResult result = coordinate(me, members, lost);
                 hurried |=
                         result.changed()
                                 || result.step().rule() == MembershipRule.LEARNER_AWAITED
                                 || lacksVotesAtFirst(members)
                                 || awaitsOnlyVote(me, members);
-                if (!isOnItsWay(own) && result.step().rule() != MembershipRule.NOT_OUR_TURN) {
+                if (!isJoining(own) && result.step().rule() != MembershipRule.NOT_OUR_TURN) {
                     told = result.step();
                 }
             }
         } else {
-            turn.giveBack();
+            coordinator.releaseLock();
         }
-        answerGreetings(me);
+        serveHandshakes(me);
         publish(me, told);
         ports.journal().decided(told);
-        return hurried ? SHORT_PAUSE : PAUSE;
+        return hurried ? SHORT_INTERVAL : INTERVAL;
     }
 
     /// Releases the membership lock so that another node can take it at once. This is called when
     /// the node shuts down.
     public void resign() {
-        turn.giveBack();
+        coordinator.releaseLock();
     }
 
     /// Stops the local etcd member, which a recovered etcd cluster has superseded. From the next
@@ -213,7 +214,7 @@ public final class MembershipLoop {
         MembershipStep step = new MembershipStep(MembershipRule.SUPERSEDED, "", List.of());
         publish(me, step);
         ports.journal().decided(step);
-        return SHORT_PAUSE;
+        return SHORT_INTERVAL;
     }
 
     /// Returns whether this is the primary's node in a two-node cluster in which the standby's node
@@ -228,16 +229,17 @@ public final class MembershipLoop {
                                                 && !member.name().equals(me.id().value()));
     }
 
-    private static boolean isOnItsWay(BeginningPlan own) {
-        return !(own.way() instanceof Way.GoOn || own.way() instanceof Way.None)
+    private static boolean isJoining(EtcdBootstrapPlan own) {
+        return !(own.action() instanceof BootstrapAction.Resume
+                        || own.action() instanceof BootstrapAction.None)
                 || own.step().rule() == MembershipRule.OTHER_CLUSTER;
     }
 
     private boolean lacksVotesAtFirst(Members read) {
         Monotonic now = ports.time().now();
         firstMembersAt = firstMembersAt == null ? now : firstMembersAt;
-        return firstMembersAt.until(now).compareTo(BEGINNING) < 0
-                && read.voters() < Math.min(settings.founders(), MembershipSettings.MOST_VOTERS);
+        return firstMembersAt.until(now).compareTo(BOOTSTRAP_PERIOD) < 0
+                && read.voters() < Math.min(settings.founders(), MembershipSettings.MAX_VOTERS);
     }
 
     // --- Gathering facts ---
@@ -250,32 +252,32 @@ public final class MembershipLoop {
         // This node starts to respond to handshakes first, because other nodes may be starting at
         // the same time.
         if (lastRound == null) {
-            answerGreetings(me);
+            serveHandshakes(me);
         }
         lastRound = now;
-        var answers = knownNodes.ask();
-        knownNodes.greet(me, records, known, ports.time().now(), wallMillis());
+        var answers = knownNodes.discover();
+        knownNodes.handshake(me, records, known, ports.time().now(), wallMillis());
         watch.listed(
                 answers, knownNodes.places(me, records), knownNodes.alive(me), ports.time().now());
     }
 
-    private BeginningFacts.Disk disk() {
+    private EtcdBootstrapFacts.DiskState disk() {
         LocalEtcd.Observed seen = ports.etcd().observe();
         if (seen.running()) {
-            return BeginningFacts.Disk.DATA;
+            return EtcdBootstrapFacts.DiskState.DATA;
         }
         return switch (seen.disk()) {
-            case EMPTY -> BeginningFacts.Disk.EMPTY;
-            case DATA -> BeginningFacts.Disk.DATA;
-            case UNUSABLE -> BeginningFacts.Disk.UNUSABLE;
+            case EMPTY -> EtcdBootstrapFacts.DiskState.EMPTY;
+            case DATA -> EtcdBootstrapFacts.DiskState.DATA;
+            case UNUSABLE -> EtcdBootstrapFacts.DiskState.UNUSABLE;
         };
     }
 
-    private void readMembers(ThisNode me, BeginningFacts.Disk disk) {
+    private void readMembers(ThisNode me, EtcdBootstrapFacts.DiskState disk) {
         long wanted = clusterWanted(disk);
         List<String> urls = clientUrls(me, disk, wanted);
-        MembershipStatus last = board.latest();
-        board.publish(
+        MembershipStatus last = membershipStatus.latest();
+        membershipStatus.publish(
                 new MembershipStatus(
                         knownNodes.address(me),
                         wanted,
@@ -285,12 +287,13 @@ public final class MembershipLoop {
                         last.last()));
         members = null;
         if (!urls.isEmpty()
-                && ports.cluster().members(TIMEOUT) instanceof Reply.Done<Members>(Members read)
+                && ports.cluster().members(TIMEOUT)
+                        instanceof EtcdResult.Done<Members>(Members read)
                 && (wanted == 0 || read.clusterId() == wanted)) {
             members = read;
-            turn.saw(read.members(), ports.time().now());
+            coordinator.saw(read.members(), ports.time().now());
         }
-        if (members == null || disk != BeginningFacts.Disk.DATA || isAmong(members, me)) {
+        if (members == null || disk != EtcdBootstrapFacts.DiskState.DATA || isAmong(members, me)) {
             missing = 0;
         } else {
             missing++;
@@ -313,16 +316,16 @@ public final class MembershipLoop {
 
     /// Returns the ID of the etcd cluster whose responses are trusted, or zero if it is not known
     /// yet.
-    private long clusterWanted(BeginningFacts.Disk disk) {
+    private long clusterWanted(EtcdBootstrapFacts.DiskState disk) {
         if (known != null && known.clusterId() != 0) {
             return known.clusterId();
         }
-        if (disk == BeginningFacts.Disk.DATA) {
+        if (disk == EtcdBootstrapFacts.DiskState.DATA) {
             return 0;
         }
         TreeMap<Long, Integer> sayings = new TreeMap<>();
         int all = 0;
-        for (Greeting other : knownNodes.met()) {
+        for (Handshake other : knownNodes.met()) {
             if (other.etcdClusterId() != 0) {
                 sayings.merge(other.etcdClusterId(), 1, Integer::sum);
                 all++;
@@ -339,14 +342,14 @@ public final class MembershipLoop {
     /// Returns the etcd endpoints in order of preference: this node's own member, the voting
     /// members, and then the learners, which may be promoted at any time. While etcd is
     /// unreachable, every node that reports that it is in the cluster is added.
-    private List<String> clientUrls(ThisNode me, BeginningFacts.Disk disk, long wanted) {
+    private List<String> clientUrls(ThisNode me, EtcdBootstrapFacts.DiskState disk, long wanted) {
         LinkedHashSet<String> urls = new LinkedHashSet<>();
         List<EtcdMember> listed =
                 members != null
                         ? members.members()
                         : known != null ? known.members() : List.<EtcdMember>of();
         String own = EtcdUrls.client(knownNodes.address(me), settings.tls());
-        if (disk == BeginningFacts.Disk.DATA && !isLearner(listed, me)) {
+        if (disk == EtcdBootstrapFacts.DiskState.DATA && !isLearner(listed, me)) {
             urls.add(own);
         }
         if (wanted == 0) {
@@ -358,7 +361,7 @@ public final class MembershipLoop {
             }
         }
         listed.forEach(member -> urls.addAll(member.clientUrls()));
-        for (Greeting other : knownNodes.met()) {
+        for (Handshake other : knownNodes.met()) {
             if (members == null && other.etcdClusterId() == wanted) {
                 urls.add(EtcdUrls.client(other.address(), settings.tls()));
             }
@@ -372,8 +375,8 @@ public final class MembershipLoop {
                 .anyMatch(member -> member.learner() && member.name().equals(me.id().value()));
     }
 
-    private BeginningFacts facts(ThisNode me, BeginningFacts.Disk disk) {
-        return new BeginningFacts(
+    private EtcdBootstrapFacts facts(ThisNode me, EtcdBootstrapFacts.DiskState disk) {
+        return new EtcdBootstrapFacts(
                 settings,
                 me,
                 me.leaves() && written != null && written.leaves(),
@@ -391,33 +394,33 @@ public final class MembershipLoop {
 
     // --- Managing this node's own etcd member ---
 
-    private void follow(BeginningPlan plan, ThisNode me) {
+    private void follow(EtcdBootstrapPlan plan, ThisNode me) {
         NodeAddress address = knownNodes.address(me);
-        switch (plan.way()) {
-            case Way.Wait _ -> {}
-            case Way.GoOn _ -> ports.etcd().goOn(address);
-            case Way.None _ -> ports.etcd().stop();
-            case Way.Join(long memberId, List<EtcdMember> others) -> {
+        switch (plan.action()) {
+            case BootstrapAction.Wait _ -> {}
+            case BootstrapAction.Resume _ -> ports.etcd().resume(address);
+            case BootstrapAction.None _ -> ports.etcd().stop();
+            case BootstrapAction.Join(long memberId, List<EtcdMember> others) -> {
                 Members read = members;
                 if (read != null && keep(cluster(read, memberId))) {
                     ports.etcd().join(address, others);
                     ports.journal().acted(plan.step(), "started");
                 }
             }
-            case Way.Choose(NodeId founder) -> {
+            case BootstrapAction.Choose(NodeId founder) -> {
                 // This node may have been the founder until now, and a failed start of etcd is
                 // retried until it is cancelled.
                 ports.etcd().stop();
                 LocalEtcd.Observed own = ports.etcd().observe();
-                if (!own.running() && own.disk() == LocalEtcd.Disk.EMPTY) {
+                if (!own.running() && own.disk() == LocalEtcd.DataState.EMPTY) {
                     keep(new KnownCluster(0, 0, List.of(), nodesMet(me), founder));
                 }
             }
-            case Way.Found _ -> {
-                ports.etcd().found(address);
+            case BootstrapAction.CreateCluster _ -> {
+                ports.etcd().createCluster(address);
                 ports.journal().acted(plan.step(), "started");
             }
-            case Way.SetAside(String proof, long cluster) -> {
+            case BootstrapAction.SetAside(String proof, long cluster) -> {
                 ports.etcd().stop();
                 if (!ports.etcd().observe().running()) {
                     boolean done = ports.etcd().setAside(proof);
@@ -470,7 +473,7 @@ public final class MembershipLoop {
         }
         known = now;
         if (now.clusterId() != 0) {
-            trace = BeginningFacts.Trace.CLUSTER;
+            trace = EtcdBootstrapFacts.ClusterTrace.CLUSTER;
         }
         return true;
     }
@@ -496,10 +499,11 @@ public final class MembershipLoop {
         if (written != null
                 && writtenAt != null
                 && writtenAt.until(now).toSeconds() < NodeRecord.FRESH_SECONDS / 2
-                && record.saysTheSameAs(written)) {
+                && record.hasSameContent(written)) {
             return true;
         }
-        if (ports.records().write(record, TIMEOUT) instanceof Reply.Done<Boolean>(Boolean accepted)
+        if (ports.records().write(record, TIMEOUT)
+                        instanceof EtcdResult.Done<Boolean>(Boolean accepted)
                 && accepted) {
             written = record;
             writtenAt = now;
@@ -510,7 +514,7 @@ public final class MembershipLoop {
 
     private boolean readRecords() {
         if (!(ports.records().read(TIMEOUT)
-                instanceof Reply.Done<List<NodeRecord>>(List<NodeRecord> read))) {
+                instanceof EtcdResult.Done<List<NodeRecord>>(List<NodeRecord> read))) {
             return false;
         }
         records = read;
@@ -530,23 +534,24 @@ public final class MembershipLoop {
 
     /// Runs one step of membership management. A node never removes itself, so a node that has to
     /// leave releases the membership lock to the others.
-    private MembershipTurn.Result lookAfterAll(ThisNode me, Members read, boolean lost) {
+    private MembershipCoordinator.CoordinationResult coordinate(
+            ThisNode me, Members read, boolean lost) {
         boolean othersStay =
                 records.stream().anyMatch(node -> !node.id().equals(me.id()) && !node.leaves());
         if (lost || (me.leaves() && othersStay)) {
-            turn.giveBack();
-            return new MembershipTurn.Result(
+            coordinator.releaseLock();
+            return new MembershipCoordinator.CoordinationResult(
                     new MembershipStep(MembershipRule.NOT_OUR_TURN, "", List.of()), false);
         }
-        return turn.run(me, read.members(), records, watch);
+        return coordinator.run(me, read.members(), records, watch);
     }
 
     // --- Publishing this node's state ---
 
-    private void answerGreetings(ThisNode me) {
-        ports.greeters()
-                .answerWith(
-                        new Greeting(
+    private void serveHandshakes(ThisNode me) {
+        ports.handshakePeers()
+                .setOwnHandshake(
+                        new Handshake(
                                 me.id(),
                                 me.name(),
                                 knownNodes.address(me),
@@ -558,14 +563,14 @@ public final class MembershipLoop {
     }
 
     private void publish(ThisNode me, MembershipStep told) {
-        board.publish(
+        membershipStatus.publish(
                 new MembershipStatus(
                         knownNodes.address(me),
                         members != null
                                 ? members.clusterId()
                                 : known == null ? 0 : known.clusterId(),
-                        board.latest().clientUrls(),
-                        members != null ? members.members() : board.latest().members(),
+                        membershipStatus.latest().clientUrls(),
+                        members != null ? members.members() : membershipStatus.latest().members(),
                         records,
                         told));
     }

@@ -2,24 +2,24 @@ package io.tamada.core.loop;
 
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.Action;
-import io.tamada.core.decision.StoreWrites;
+import io.tamada.core.decision.DcsWriteState;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.ClusterStore;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.ReadResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.Poolers;
 import io.tamada.core.port.PostgresControl;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.PostgresCommand;
-import io.tamada.core.quorum.SyncTransition.Doubt;
+import io.tamada.core.quorum.SyncTransition.UnresolvedWrite;
+import io.tamada.core.time.DurationFraction;
 import io.tamada.core.time.Monotonic;
-import io.tamada.core.time.Part;
 import io.tamada.core.wal.TimelineHistory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +29,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of a plan in order, and stops at the first step that fails. Only this class and
-/// [Failsafe] change the [WriteDeadline].
+/// [FailsafeCoordinator] change the [WriteDeadline].
 final class PlanRunner {
 
     /// The minimum timeout of a call, however close the deadline is.
-    private static final Duration CALL_FLOOR = Duration.ofMillis(100);
+    private static final Duration MIN_CALL_TIMEOUT = Duration.ofMillis(100);
     private static final String TOO_LATE = "the lease does not cover this moment";
 
     private final ClusterStore store;
@@ -41,18 +41,18 @@ final class PlanRunner {
     private final Poolers poolers;
     private final TimeSource time;
     private final WriteDeadline deadline;
-    private final Fence fence;
-    private final Failsafe failsafe;
+    private final FencingCoordinator fence;
+    private final FailsafeCoordinator failsafe;
     private final Supplier<String> firstConfigJson;
 
-    private @Nullable Monotonic provenSentAt;
+    private @Nullable Monotonic confirmedSentAt;
     private @Nullable Monotonic sessionKeptAt;
     private @Nullable Duration sessionTtl;
     private @Nullable Member published;
     private @Nullable Monotonic publishedAt;
     private @Nullable Monotonic statusWrittenAt;
-    private int unprovenRenewals;
-    private Doubt syncDoubt = Doubt.EARLIER_WRITE_MAY_ARRIVE;
+    private int unconfirmedRenewals;
+    private UnresolvedWrite pendingSyncWrite = UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE;
     private Action.@Nullable Exit exit;
     private boolean raceLost;
 
@@ -62,8 +62,8 @@ final class PlanRunner {
             Poolers poolers,
             TimeSource time,
             WriteDeadline deadline,
-            Fence fence,
-            Failsafe failsafe,
+            FencingCoordinator fence,
+            FailsafeCoordinator failsafe,
             Supplier<String> firstConfigJson) {
         this.store = store;
         this.postgres = postgres;
@@ -85,14 +85,14 @@ final class PlanRunner {
     ///
     /// @param raceLost whether the only failure is that another member acquired the leader lock
     ///     first.
-    record Failure(Action action, String reason, boolean raceLost) {}
+    record StepFailure(Action action, String reason, boolean raceLost) {}
 
-    @Nullable Failure run(List<Action> plan, Context context) {
+    @Nullable StepFailure run(List<Action> plan, Context context) {
         raceLost = false;
         for (Action action : plan) {
             String reason = step(action, context);
             if (reason != null) {
-                return new Failure(
+                return new StepFailure(
                         action, reason, action instanceof Action.AcquireLease && raceLost);
             }
         }
@@ -101,11 +101,11 @@ final class PlanRunner {
 
     /// Derives the state of the leader lease from a read of the DCS. This is the only place where
     /// the agent concludes that it is the leader.
-    LeaderLease lease(ReadOutcome read, MemberName self) {
+    LeaderLease lease(ReadResult read, MemberName self) {
         Monotonic now = time.now();
         WriteDeadline.Term term = deadline.current();
         switch (read) {
-            case ReadOutcome.View(ClusterView view, boolean holdsLeaderKey, _) -> {
+            case ReadResult.View(ClusterView view, boolean holdsLeaderKey, _) -> {
                 if (holdsLeaderKey) {
                     // This member holds the key, but it may not write until a renewal has been
                     // confirmed.
@@ -121,10 +121,10 @@ final class PlanRunner {
                     revoke();
                 }
                 return view.leader().name().equals(self)
-                        ? new LeaderLease.FormerLife()
+                        ? new LeaderLease.PreviousRun()
                         : new LeaderLease.HeldByOther(view.leader().name());
             }
-            case ReadOutcome.Unreachable _ -> {
+            case ReadResult.Unreachable _ -> {
                 if (term != null && now.isBefore(term.mayWriteUntil())) {
                     return new LeaderLease.Unconfirmed(term.mayWriteUntil());
                 }
@@ -136,19 +136,19 @@ final class PlanRunner {
         }
     }
 
-    StoreWrites writes() {
-        return new StoreWrites(unprovenRenewals, statusWrittenAt, syncDoubt);
+    DcsWriteState writes() {
+        return new DcsWriteState(unconfirmedRenewals, statusWrittenAt, pendingSyncWrite);
     }
 
     /// Returns when the lease is due for renewal, or null if this member holds none.
     @Nullable Monotonic renewalDue(LeaseTiming timing) {
-        Monotonic counted = Failsafe.later(provenSentAt, failsafe.roundSentAt());
+        Monotonic counted = FailsafeCoordinator.later(confirmedSentAt, failsafe.roundSentAt());
         return counted == null ? null : counted.plus(timing.loopWait());
     }
 
     /// Returns when the last confirmed renewal was sent, or null if this member holds no lease.
-    @Nullable Monotonic provenSentAt() {
-        return provenSentAt;
+    @Nullable Monotonic confirmedSentAt() {
+        return confirmedSentAt;
     }
 
     @Nullable Member published() {
@@ -180,12 +180,12 @@ final class PlanRunner {
     void revoke() {
         deadline.revoke();
         failsafe.revoke();
-        provenSentAt = null;
-        unprovenRenewals = 0;
+        confirmedSentAt = null;
+        unconfirmedRenewals = 0;
     }
 
     private @Nullable String step(Action action, Context context) {
-        if (speaksAsLeader(action) && !deadline.covers(time.now())) {
+        if (writesAsLeader(action) && !deadline.covers(time.now())) {
             // After a long freeze, a DCS that was restored from an old snapshot may show this
             // member's key again, although another leader has written since.
             return TOO_LATE;
@@ -228,15 +228,14 @@ final class PlanRunner {
                 yield failure;
             }
             case Action.WriteSync(var state) -> {
-                WriteOutcome outcome =
-                        store.writeSync(state, context.view().syncRevision(), timeout);
-                syncDoubt =
-                        switch (outcome) {
-                            case WriteOutcome.Done _ -> Doubt.NONE;
-                            case WriteOutcome.Refused _ -> syncDoubt;
-                            case WriteOutcome.Unknown _ -> Doubt.EARLIER_WRITE_MAY_ARRIVE;
+                WriteResult result = store.writeSync(state, context.view().syncRevision(), timeout);
+                pendingSyncWrite =
+                        switch (result) {
+                            case WriteResult.Done _ -> UnresolvedWrite.NONE;
+                            case WriteResult.Refused _ -> pendingSyncWrite;
+                            case WriteResult.Unknown _ -> UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE;
                         };
-                yield written(outcome);
+                yield written(result);
             }
             case Action.WriteHistory(var history) ->
                     written(store.writeHistory(stamped(history), timeout));
@@ -251,7 +250,8 @@ final class PlanRunner {
             }
             case Action.AskFailsafe(var call, var others) -> {
                 Duration left = timeout(context.timing(), 1);
-                if (failsafe.ask(call, others, context.timing(), context.configuredTtl(), left)) {
+                if (failsafe.requestAcknowledgements(
+                        call, others, context.timing(), context.configuredTtl(), left)) {
                     fence.extended(postgres.observe());
                 }
                 yield null;
@@ -270,7 +270,7 @@ final class PlanRunner {
 
     /// Returns whether the step writes a key that other members use to decide who may be the next
     /// leader.
-    private static boolean speaksAsLeader(Action action) {
+    private static boolean writesAsLeader(Action action) {
         return action instanceof Action.WriteSync
                 || action instanceof Action.WriteStatus
                 || action instanceof Action.WriteHistory
@@ -292,14 +292,14 @@ final class PlanRunner {
     /// moment to stop the server. A call to an unreachable DCS must also leave time for a failsafe
     /// round.
     Duration timeout(LeaseTiming timing) {
-        return timeout(timing, failsafe.canAsk() ? 2 : 1);
+        return timeout(timing, failsafe.canRequest() ? 2 : 1);
     }
 
     /// Returns a timeout that fits into the time until the server has to be stopped.
     ///
     /// @param shares the number of parts into which that time is divided. This call gets one part.
     private Duration timeout(LeaseTiming timing, int shares) {
-        Duration usual = Part.half(timing.retryTimeout());
+        Duration usual = DurationFraction.half(timing.retryTimeout());
         if (failsafe.keeps(time.now()) && timing.loopWait().compareTo(usual) < 0) {
             // The sooner the next failsafe round begins, the more time an unreachable member has to
             // come back.
@@ -310,9 +310,10 @@ final class PlanRunner {
             return usual;
         }
         Duration left =
-                Part.of(time.now().until(term.timing().demoteBy(term.mayWriteUntil())), shares);
-        if (left.compareTo(CALL_FLOOR) < 0) {
-            return CALL_FLOOR;
+                DurationFraction.of(
+                        time.now().until(term.timing().demoteBy(term.mayWriteUntil())), shares);
+        if (left.compareTo(MIN_CALL_TIMEOUT) < 0) {
+            return MIN_CALL_TIMEOUT;
         }
         return left.compareTo(usual) < 0 ? left : usual;
     }
@@ -336,8 +337,8 @@ final class PlanRunner {
         // frequent renewals.
         boolean sameTtl = term != null && term.timing().ttl().equals(wanted);
         if (sameTtl
-                && unprovenRenewals == 0
-                && isFresh(provenSentAt, time.now(), context.timing())) {
+                && unconfirmedRenewals == 0
+                && isFresh(confirmedSentAt, time.now(), context.timing())) {
             return null;
         }
         if (term != null && wanted.compareTo(term.timing().ttl()) < 0) {
@@ -348,42 +349,42 @@ final class PlanRunner {
             }
         }
         return switch (store.renewLeadership(wanted, timeout)) {
-            case RenewOutcome.Renewed(Monotonic sentAt, Duration ttl) -> {
-                proven(sentAt, ttl, context.timing());
+            case RenewResult.Renewed(Monotonic sentAt, Duration ttl) -> {
+                confirmed(sentAt, ttl, context.timing());
                 yield null;
             }
-            case RenewOutcome.Lost(String reason) -> {
+            case RenewResult.Lost(String reason) -> {
                 lostKey();
                 yield reason;
             }
-            case RenewOutcome.Unknown(String reason) -> {
-                unprovenRenewals++;
+            case RenewResult.Unknown(String reason) -> {
+                unconfirmedRenewals++;
                 yield reason;
             }
         };
     }
 
-    private @Nullable String acquired(AcquireOutcome outcome, Context context) {
-        return switch (outcome) {
-            case AcquireOutcome.Acquired(Monotonic sentAt, Duration ttl) -> {
-                proven(sentAt, ttl, context.timing());
+    private @Nullable String acquired(AcquireResult result, Context context) {
+        return switch (result) {
+            case AcquireResult.Acquired(Monotonic sentAt, Duration ttl) -> {
+                confirmed(sentAt, ttl, context.timing());
                 yield null;
             }
-            case AcquireOutcome.Refused(String reason) -> {
+            case AcquireResult.Refused(String reason) -> {
                 raceLost = true;
                 yield reason;
             }
-            case AcquireOutcome.Unknown(String reason) -> reason;
+            case AcquireResult.Unknown(String reason) -> reason;
         };
     }
 
-    private void proven(Monotonic sentAt, Duration ttl, LeaseTiming timing) {
+    private void confirmed(Monotonic sentAt, Duration ttl, LeaseTiming timing) {
         Duration good = ttl.compareTo(timing.ttl()) < 0 ? ttl : timing.ttl();
         deadline.extend(sentAt.plus(good), timing);
-        provenSentAt = sentAt;
+        confirmedSentAt = sentAt;
         sessionKeptAt = sentAt;
         sessionTtl = ttl;
-        unprovenRenewals = 0;
+        unconfirmedRenewals = 0;
         failsafe.renewed();
         fence.extended(postgres.observe());
     }
@@ -430,15 +431,15 @@ final class PlanRunner {
     /// Returns whether something that was done at the given instant need not be repeated yet. A
     /// wake-up between two regular cycles is no reason to repeat it.
     private static boolean isFresh(@Nullable Monotonic at, Monotonic now, LeaseTiming timing) {
-        return at != null && now.isBefore(at.plus(Part.half(timing.loopWait())));
+        return at != null && now.isBefore(at.plus(DurationFraction.half(timing.loopWait())));
     }
 
     private @Nullable String createConfig(Duration timeout) {
         return switch (store.createConfig(firstConfigJson.get(), timeout)) {
             // A refusal means that another member wrote a configuration first, which is equally
             // valid.
-            case WriteOutcome.Done _, WriteOutcome.Refused _ -> null;
-            case WriteOutcome.Unknown(String reason) -> reason;
+            case WriteResult.Done _, WriteResult.Refused _ -> null;
+            case WriteResult.Unknown(String reason) -> reason;
         };
     }
 
@@ -468,8 +469,8 @@ final class PlanRunner {
             }
         }
         return switch (postgres.begin(command)) {
-            case PostgresControl.Begun.Accepted() -> null;
-            case PostgresControl.Begun.Refused(String reason) -> reason;
+            case PostgresControl.SubmitResult.Accepted() -> null;
+            case PostgresControl.SubmitResult.Refused(String reason) -> reason;
         };
     }
 
@@ -488,11 +489,11 @@ final class PlanRunner {
         return deadline.covers(time.now()) ? null : TOO_LATE;
     }
 
-    private static @Nullable String written(WriteOutcome outcome) {
-        return switch (outcome) {
-            case WriteOutcome.Done() -> null;
-            case WriteOutcome.Refused(String reason) -> reason;
-            case WriteOutcome.Unknown(String reason) -> reason;
+    private static @Nullable String written(WriteResult result) {
+        return switch (result) {
+            case WriteResult.Done() -> null;
+            case WriteResult.Refused(String reason) -> reason;
+            case WriteResult.Unknown(String reason) -> reason;
         };
     }
 }

@@ -3,9 +3,9 @@ package io.tamada.core.loop;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +49,11 @@ final class RecoveryWatch {
             if (!member.learner() || member.clientUrls().isEmpty()) {
                 continue;
             }
-            Status status =
+            EtcdMemberStatus status =
                     cluster.status(member.clientUrls().getFirst(), STATUS_TIMEOUT)
-                                            instanceof Reply.Done<Status>(Status answer)
+                                            instanceof
+                                            EtcdResult.Done<EtcdMemberStatus>(
+                                                    EtcdMemberStatus answer)
                                     && answer.memberId() == member.id()
                             ? answer
                             : null;

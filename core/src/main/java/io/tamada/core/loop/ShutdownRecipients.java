@@ -4,7 +4,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.switchover.WalRecipients;
 
 /// Derives from the HA loop's decisions which standbys a shutdown of the local server waits for.
@@ -23,8 +23,8 @@ public final class ShutdownRecipients {
             return WalRecipients.NONE;
         }
         boolean stopping =
-                cycle.postgres().operation() instanceof Operation.Running running
-                        && running.kind() == Operation.Kind.STOP;
+                cycle.postgres().task() instanceof ServerTask.Running running
+                        && running.kind() == ServerTask.TaskKind.STOP;
         if (view == null || (stopping && rule != RuleId.SWITCHOVER_STOPS)) {
             return previous;
         }

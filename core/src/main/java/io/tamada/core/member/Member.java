@@ -86,7 +86,7 @@ public record Member(
     }
 
     /// By its own word. Older agents of Patroni do not say, and are believed.
-    public boolean saysThatItStreams() {
+    public boolean reportsStreaming() {
         return isStreaming() || (replicationState == null && !isTamada());
     }
 

@@ -13,7 +13,7 @@ public enum RejoinStep {
     /// Nothing more is tried by itself, or only now and then: the reason says what to type.
     STOPPED;
 
-    public String word() {
+    public String label() {
         return name().toLowerCase(java.util.Locale.ROOT);
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.core.membership;
 
 import io.tamada.core.membership.MembershipFacts.Absence;
-import io.tamada.core.membership.MembershipFacts.NodeSight;
+import io.tamada.core.membership.MembershipFacts.ObservedNode;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,27 +20,27 @@ import org.jspecify.annotations.Nullable;
 public final class AbsenceWatch {
 
     /// Longer without a look, and the counting begins anew.
-    private static final Duration LONGEST_GAP = Duration.ofMinutes(5);
+    private static final Duration MAX_GAP = Duration.ofMinutes(5);
 
     /// A source has to have left a node out so often, in good answers, and lately.
-    private static final int LEAST_ANSWERS = 10;
+    private static final int MIN_RESPONSES = 10;
 
-    private final Duration silence;
-    private final TreeMap<NodeId, Sighting> sightings = new TreeMap<>();
-    private @Nullable Monotonic lastLook;
+    private final Duration removalDelay;
+    private final TreeMap<NodeId, NodeObservation> sightings = new TreeMap<>();
+    private @Nullable Monotonic lastCheck;
 
-    public AbsenceWatch(Duration silence) {
-        this.silence = silence;
+    public AbsenceWatch(Duration removalDelay) {
+        this.removalDelay = removalDelay;
     }
 
-    private static final class Sighting {
+    private static final class NodeObservation {
         private @Nullable NodeRecord last;
         private Monotonic changedAt;
         private @Nullable Monotonic unreachableSince;
         private List<NodeId> accusers = List.of();
         private final TreeMap<String, Missing> missing = new TreeMap<>();
 
-        Sighting(Monotonic changedAt) {
+        NodeObservation(Monotonic changedAt) {
             this.changedAt = changedAt;
         }
     }
@@ -52,16 +52,16 @@ public final class AbsenceWatch {
     /// @param places every host at which a node is known to be, with the nodes there.
     /// @param alive the nodes that are healthy now, this one included.
     public void listed(
-            List<LocationAnswer> answers,
+            List<DiscoveryResult> answers,
             Map<String, Set<NodeId>> places,
             Set<NodeId> alive,
             Monotonic now) {
-        for (LocationAnswer answer : answers) {
-            if (!(answer instanceof LocationAnswer.Listed listed)) {
+        for (DiscoveryResult answer : answers) {
+            if (!(answer instanceof DiscoveryResult.Listed listed)) {
                 continue;
             }
             TreeSet<NodeId> present = new TreeSet<>();
-            for (LocationAnswer.Location location : listed.locations()) {
+            for (DiscoveryResult.Location location : listed.locations()) {
                 present.addAll(places.getOrDefault(location.host(), Collections.emptySortedSet()));
             }
             // Rule D1: a list without anybody who lives says nothing.
@@ -88,16 +88,17 @@ public final class AbsenceWatch {
     ///
     /// @param voters whose word counts.
     public void read(List<NodeRecord> records, SortedSet<NodeId> voters, Monotonic now) {
-        if (lastLook != null && lastLook.until(now).compareTo(LONGEST_GAP) > 0) {
+        if (lastCheck != null && lastCheck.until(now).compareTo(MAX_GAP) > 0) {
             sightings.clear();
         }
-        lastLook = now;
+        lastCheck = now;
         // A record that was there before we looked may be as old as the hills.
         Monotonic assumed = sightings.isEmpty() ? now.minus(MembershipFacts.FRESH) : now;
         TreeSet<NodeId> known = new TreeSet<>();
         for (NodeRecord record : records) {
             known.add(record.id());
-            Sighting sighting = sightings.computeIfAbsent(record.id(), _ -> new Sighting(assumed));
+            NodeObservation sighting =
+                    sightings.computeIfAbsent(record.id(), _ -> new NodeObservation(assumed));
             if (sighting.last != null && !record.equals(sighting.last)) {
                 sighting.changedAt = now;
             }
@@ -111,7 +112,7 @@ public final class AbsenceWatch {
 
     private void judge(
             NodeId node,
-            Sighting sighting,
+            NodeObservation sighting,
             List<NodeRecord> records,
             SortedSet<NodeId> voters,
             Monotonic now) {
@@ -119,7 +120,7 @@ public final class AbsenceWatch {
         for (NodeRecord record : records) {
             if (voters.contains(record.id())
                     && !record.id().equals(node)
-                    && silentFor(record.id(), now).compareTo(MembershipFacts.FRESH) < 0
+                    && unreachableFor(record.id(), now).compareTo(MembershipFacts.FRESH) < 0
                     && record.unreachable().stream().anyMatch(other -> other.id().equals(node))) {
                 accusers.add(record.id());
             }
@@ -132,22 +133,22 @@ public final class AbsenceWatch {
         }
     }
 
-    private Duration silentFor(NodeId node, Monotonic now) {
-        Sighting sighting = sightings.get(node);
+    private Duration unreachableFor(NodeId node, Monotonic now) {
+        NodeObservation sighting = sightings.get(node);
         return sighting == null ? Duration.ZERO : sighting.changedAt.until(now);
     }
 
-    public NodeSight sight(NodeRecord record, Monotonic now) {
-        Sighting sighting = sightings.get(record.id());
+    public ObservedNode absence(NodeRecord record, Monotonic now) {
+        NodeObservation sighting = sightings.get(record.id());
         if (sighting == null) {
-            return new NodeSight(record, Duration.ZERO, Absence.NONE);
+            return new ObservedNode(record, Duration.ZERO, Absence.NONE);
         }
         List<String> sources = new ArrayList<>();
         for (var missing : sighting.missing.entrySet()) {
             Missing seen = missing.getValue();
-            if (seen.answers >= LEAST_ANSWERS
-                    && seen.since.until(now).compareTo(silence) >= 0
-                    && seen.last.until(now).compareTo(LONGEST_GAP) < 0) {
+            if (seen.answers >= MIN_RESPONSES
+                    && seen.since.until(now).compareTo(removalDelay) >= 0
+                    && seen.last.until(now).compareTo(MAX_GAP) < 0) {
                 sources.add(missing.getKey());
             }
         }
@@ -155,7 +156,7 @@ public final class AbsenceWatch {
                 sighting.unreachableSince == null
                         ? Duration.ZERO
                         : sighting.unreachableSince.until(now);
-        return new NodeSight(
+        return new ObservedNode(
                 record,
                 sighting.changedAt.until(now),
                 new Absence(sources, sighting.accusers, unreachable));

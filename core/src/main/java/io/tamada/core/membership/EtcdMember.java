@@ -16,6 +16,6 @@ public record EtcdMember(
 
     /// Whether it is a whole node's, and not one that others run.
     public boolean isOfNode() {
-        return NodeId.isOne(name);
+        return NodeId.isValid(name);
     }
 }

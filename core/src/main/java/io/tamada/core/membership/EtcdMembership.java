@@ -55,7 +55,7 @@ public record EtcdMembership(
         if (!members.stream().allMatch(this::answers)) {
             return false;
         }
-        int wanted = Math.min(candidates(), MembershipSettings.MOST_VOTERS);
+        int wanted = Math.min(candidates(), MembershipSettings.MAX_VOTERS);
         boolean primaryMayNotVote =
                 nodes.stream().anyMatch(node -> node.name().equals(primary) && !node.wantsVote());
         if (wanted != 2 || primaryMayNotVote) {

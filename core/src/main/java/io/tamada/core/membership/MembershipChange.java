@@ -6,7 +6,7 @@ public sealed interface MembershipChange {
     record Nothing() implements MembershipChange {}
 
     /// The next change has to be made by another node.
-    record GiveTurnBack() implements MembershipChange {}
+    record ReleaseLock() implements MembershipChange {}
 
     record AddLearner(NodeId node, String peerUrl) implements MembershipChange {}
 

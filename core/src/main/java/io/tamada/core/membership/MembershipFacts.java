@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record MembershipFacts(
         MembershipSettings settings,
         NodeId self,
-        List<MemberSight> members,
-        List<NodeSight> nodes,
+        List<ObservedMember> members,
+        List<ObservedNode> nodes,
         @Nullable MemberName primary,
         List<MemberName> synchronous,
         Duration sinceRemoval,
@@ -32,21 +32,21 @@ public record MembershipFacts(
     /// @param leads whether it is etcd's leader.
     /// @param raftIndex zero when it does not answer.
     /// @param knownFor how long it has been in the list.
-    public record MemberSight(
+    public record ObservedMember(
             EtcdMember member, boolean answers, boolean leads, long raftIndex, Duration knownFor) {}
 
-    /// @param silentFor since when its record has not been written.
-    public record NodeSight(NodeRecord record, Duration silentFor, Absence absence) {
+    /// @param staleFor since when its record has not been written.
+    public record ObservedNode(NodeRecord record, Duration staleFor, Absence absence) {
 
         /// Whether the node lives, by its own word.
         public boolean isFresh() {
-            return silentFor.compareTo(FRESH) < 0;
+            return staleFor.compareTo(FRESH) < 0;
         }
 
         /// Whether it has just said so: after a silence of etcd the records of the dead look as
         /// fresh as those of the living.
         boolean isHeard() {
-            return silentFor.compareTo(HEARD) < 0;
+            return staleFor.compareTo(HEARD) < 0;
         }
     }
 

@@ -1,9 +1,9 @@
 package io.tamada.core.membership;
 
-import static io.tamada.core.membership.MembershipSettings.MOST_VOTERS;
+import static io.tamada.core.membership.MembershipSettings.MAX_VOTERS;
 
-import io.tamada.core.membership.MembershipFacts.MemberSight;
-import io.tamada.core.membership.MembershipFacts.NodeSight;
+import io.tamada.core.membership.MembershipFacts.ObservedMember;
+import io.tamada.core.membership.MembershipFacts.ObservedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,36 +15,36 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipPlanner {
 
     /// Between two removals without the node's own word.
-    static final Duration REMOVAL_PAUSE = Duration.ofMinutes(10);
+    static final Duration REMOVAL_INTERVAL = Duration.ofMinutes(10);
 
     /// What a learner gets to start, and to answer while another node waits for its turn.
-    static final Duration LEARNER_PATIENCE = Duration.ofMinutes(5);
+    static final Duration LEARNER_TIMEOUT = Duration.ofMinutes(5);
 
     /// How long a node has to be silent before another one counts as sitting in its place.
-    private static final Duration PLACE_PATIENCE = MembershipFacts.FRESH.multipliedBy(2);
+    private static final Duration VACANCY_TIMEOUT = MembershipFacts.FRESH.multipliedBy(2);
 
     /// etcd takes a new member only when all voters have been connected for five seconds.
     private static final Duration CONNECTED = Duration.ofSeconds(6);
 
-    private static final Duration LEADER_PAUSE = Duration.ofMinutes(1);
+    private static final Duration LEADER_MOVE_INTERVAL = Duration.ofMinutes(1);
 
     /// As many entries a learner may be behind; etcd has a rule of its own besides.
     private static final long CAUGHT_UP = 1000;
 
-    private static final int LEAST_VOTERS = 3;
+    private static final int MIN_VOTERS = 3;
 
     private final MembershipFacts facts;
-    private final List<MemberSight> voters = new ArrayList<>();
-    private final @Nullable MemberSight learner;
-    private final List<NodeSight> waiting;
+    private final List<ObservedMember> voters = new ArrayList<>();
+    private final @Nullable ObservedMember learner;
+    private final List<ObservedNode> waiting;
 
     /// Told when there is nothing to do.
     private @Nullable MembershipStep heldBack;
 
     private MembershipPlanner(MembershipFacts facts) {
         this.facts = facts;
-        MemberSight found = null;
-        for (MemberSight member : facts.members()) {
+        ObservedMember found = null;
+        for (ObservedMember member : facts.members()) {
             if (member.member().learner()) {
                 found = member;
             } else {
@@ -52,7 +52,7 @@ public final class MembershipPlanner {
             }
         }
         this.learner = found;
-        this.waiting = facts.nodes().stream().filter(this::waitsForPlace).toList();
+        this.waiting = facts.nodes().stream().filter(this::awaitsVacancy).toList();
     }
 
     public static MembershipPlan plan(MembershipFacts facts) {
@@ -65,7 +65,7 @@ public final class MembershipPlanner {
                     MembershipRule.NO_MAJORITY,
                     answering(null) + " of " + voters.size() + " answer");
         }
-        List<Rule> rules =
+        List<PlanningRule> rules =
                 List.of(
                         this::moved,
                         this::leaving,
@@ -73,11 +73,11 @@ public final class MembershipPlanner {
                         this::supplanted,
                         this::twoNodes,
                         this::learnerOn,
-                        this::silent,
+                        this::unreachable,
                         this::adding,
                         this::forgetting,
-                        this::leaderAway);
-        for (Rule rule : rules) {
+                        this::moveEtcdLeader);
+        for (PlanningRule rule : rules) {
             MembershipPlan plan = rule.apply();
             if (plan != null) {
                 return plan;
@@ -88,15 +88,15 @@ public final class MembershipPlanner {
                 : nothing(MembershipRule.STEADY, "");
     }
 
-    private interface Rule {
+    private interface PlanningRule {
         @Nullable MembershipPlan apply();
     }
 
     // --- D7 ---
 
     private @Nullable MembershipPlan moved() {
-        for (NodeSight node : facts.nodes()) {
-            MemberSight member = memberOf(node);
+        for (ObservedNode node : facts.nodes()) {
+            ObservedMember member = memberOf(node);
             String url = peerUrl(node);
             if (member != null
                     && node.isFresh()
@@ -124,7 +124,7 @@ public final class MembershipPlanner {
     /// all of these changes, because only that node knows for certain that it holds the leader
     /// lock.
     private @Nullable MembershipPlan twoNodes() {
-        List<NodeSight> pair = facts.nodes().stream().filter(this::competesForVote).toList();
+        List<ObservedNode> pair = facts.nodes().stream().filter(this::competesForVote).toList();
         if (pair.size() != 2 || facts.members().size() != 2) {
             return null;
         }
@@ -132,15 +132,15 @@ public final class MembershipPlanner {
         if (firstLeads == pair.getLast().record().name().equals(facts.primary())) {
             return null;
         }
-        NodeSight primary = firstLeads ? pair.getFirst() : pair.getLast();
-        MemberSight stays = memberOf(primary);
-        MemberSight goes = memberOf(firstLeads ? pair.getLast() : pair.getFirst());
+        ObservedNode primary = firstLeads ? pair.getFirst() : pair.getLast();
+        ObservedMember stays = memberOf(primary);
+        ObservedMember goes = memberOf(firstLeads ? pair.getLast() : pair.getFirst());
         if (stays == null || goes == null || goes.member().learner() || !stays.answers()) {
             return null;
         }
         MembershipChange next;
         if (!isSelf(primary)) {
-            next = new MembershipChange.GiveTurnBack();
+            next = new MembershipChange.ReleaseLock();
         } else if (stays.member().learner()) {
             if (newestIndex() - stays.raftIndex() > CAUGHT_UP) {
                 holdBack(MembershipRule.LEARNER_AWAITED, named(primary));
@@ -162,18 +162,18 @@ public final class MembershipPlanner {
                 next);
     }
 
-    private boolean competesForVote(NodeSight node) {
+    private boolean competesForVote(ObservedNode node) {
         return !node.record().leaves()
                 && (memberOf(node) != null
                         || (node.record().wantsVote()
-                                && node.silentFor().compareTo(PLACE_PATIENCE) < 0));
+                                && node.staleFor().compareTo(VACANCY_TIMEOUT) < 0));
     }
 
-    private @Nullable MembershipPlan leaderAway() {
-        MemberSight leader = null;
-        MemberSight other = null;
-        for (MemberSight voter : voters) {
-            NodeSight node = nodeOf(voter);
+    private @Nullable MembershipPlan moveEtcdLeader() {
+        ObservedMember leader = null;
+        ObservedMember other = null;
+        for (ObservedMember voter : voters) {
+            ObservedNode node = nodeOf(voter);
             boolean besidePrimary = node != null && node.record().name().equals(facts.primary());
             if (voter.leads() && besidePrimary) {
                 leader = voter;
@@ -187,7 +187,7 @@ public final class MembershipPlanner {
         if (leader == null
                 || other == null
                 || leader.member().clientUrls().isEmpty()
-                || facts.sinceLeaderMoved().compareTo(LEADER_PAUSE) < 0) {
+                || facts.sinceLeaderMoved().compareTo(LEADER_MOVE_INTERVAL) < 0) {
             return null;
         }
         return change(
@@ -201,11 +201,11 @@ public final class MembershipPlanner {
     // --- D2, D3: who goes ---
 
     private @Nullable MembershipPlan leaving() {
-        for (NodeSight node : facts.nodes()) {
+        for (ObservedNode node : facts.nodes()) {
             if (!node.record().leaves() || isSelf(node)) {
                 continue;
             }
-            MemberSight member = memberOf(node);
+            ObservedMember member = memberOf(node);
             // Its data may be the only ones: somebody else has to have taken over first.
             String needed =
                     facts.primary() == null
@@ -235,7 +235,7 @@ public final class MembershipPlanner {
     }
 
     /// Its member key and what hangs on it may not go before PostgreSQL has let go of it.
-    private @Nullable String neededFor(NodeSight node) {
+    private @Nullable String neededFor(ObservedNode node) {
         if (node.record().name().equals(facts.primary())) {
             return "still leads the PostgreSQL cluster";
         }
@@ -245,8 +245,8 @@ public final class MembershipPlanner {
     }
 
     private @Nullable MembershipPlan dataLost() {
-        for (NodeSight node : facts.nodes()) {
-            MemberSight member = memberOf(node);
+        for (ObservedNode node : facts.nodes()) {
+            ObservedMember member = memberOf(node);
             if (member != null
                     && !isSelf(node)
                     && node.isFresh()
@@ -267,9 +267,9 @@ public final class MembershipPlanner {
     /// Another identity has the same address or the same name: the old node's disk or machine has
     /// been replaced. If the node had only moved, its own record would be fresh.
     private @Nullable MembershipPlan supplanted() {
-        for (NodeSight node : facts.nodes()) {
-            NodeSight successor = isSelf(node) ? null : successorOf(node);
-            MemberSight member = memberOf(node);
+        for (ObservedNode node : facts.nodes()) {
+            ObservedNode successor = isSelf(node) ? null : successorOf(node);
+            ObservedMember member = memberOf(node);
             if (member != null && member.answers()) {
                 continue;
             }
@@ -284,7 +284,7 @@ public final class MembershipPlanner {
             List<String> evidence =
                     List.of(
                             "the new node " + named(successor) + " has its name or its address",
-                            "its record has not been written for " + words(node.silentFor()));
+                            "its record has not been written for " + describe(node.staleFor()));
             if (member == null) {
                 return change(
                         MembershipRule.FORGOTTEN,
@@ -300,16 +300,17 @@ public final class MembershipPlanner {
         return null;
     }
 
-    private boolean isReplaced(NodeSight node) {
-        return node.record().isReplacedIn(facts.nodes().stream().map(NodeSight::record).toList());
+    private boolean isReplaced(ObservedNode node) {
+        return node.record()
+                .isReplacedIn(facts.nodes().stream().map(ObservedNode::record).toList());
     }
 
-    private @Nullable NodeSight successorOf(NodeSight node) {
-        if (node.silentFor().compareTo(PLACE_PATIENCE) < 0) {
+    private @Nullable ObservedNode successorOf(ObservedNode node) {
+        if (node.staleFor().compareTo(VACANCY_TIMEOUT) < 0) {
             return null;
         }
         NodeAddress place = node.record().address();
-        for (NodeSight other : facts.nodes()) {
+        for (ObservedNode other : facts.nodes()) {
             NodeAddress address = other.record().address();
             boolean samePlace =
                     address.host().equals(place.host())
@@ -324,25 +325,25 @@ public final class MembershipPlanner {
         return null;
     }
 
-    private @Nullable MembershipPlan silent() {
-        for (NodeSight node : facts.nodes()) {
-            MemberSight member = memberOf(node);
+    private @Nullable MembershipPlan unreachable() {
+        for (ObservedNode node : facts.nodes()) {
+            ObservedMember member = memberOf(node);
             if (member == null || isSelf(node) || !isGone(node)) {
                 continue;
             }
-            if (facts.sinceRemoval().compareTo(REMOVAL_PAUSE) < 0) {
+            if (facts.sinceRemoval().compareTo(REMOVAL_INTERVAL) < 0) {
                 holdBack(
                         MembershipRule.REMOVAL_WAITS,
                         named(node)
                                 + "; another voter went "
-                                + words(facts.sinceRemoval())
+                                + describe(facts.sinceRemoval())
                                 + " ago");
                 continue;
             }
             // etcd takes no new member while a voter is missing: the lost one has to go first, and
             // goes only for another, or for one that leaves by the operator's word.
             if (!member.member().learner()
-                    && voters.size() <= LEAST_VOTERS
+                    && voters.size() <= MIN_VOTERS
                     && waiting.isEmpty()
                     && facts.nodes().stream().noneMatch(other -> other.record().leaves())) {
                 holdBack(
@@ -359,28 +360,28 @@ public final class MembershipPlanner {
     }
 
     /// Everything of rule D2 together: places, time, a majority's probes, and etcd.
-    private boolean isGone(NodeSight node) {
+    private boolean isGone(ObservedNode node) {
         MembershipSettings settings = facts.settings();
-        MemberSight member = memberOf(node);
+        ObservedMember member = memberOf(node);
         return !node.isFresh()
-                && node.silentFor().compareTo(settings.silenceBeforeRemoval()) >= 0
+                && node.staleFor().compareTo(settings.removalDelay()) >= 0
                 && node.absence().sources().size() >= settings.sourcesForRemoval()
                 && hasMajority(voters.size(), node.absence().accusers().size())
-                && node.absence().unreachableFor().compareTo(settings.silenceBeforeRemoval()) >= 0
+                && node.absence().unreachableFor().compareTo(settings.removalDelay()) >= 0
                 && (member == null || !member.answers());
     }
 
-    private List<String> evidence(NodeSight node) {
+    private List<String> evidence(ObservedNode node) {
         return List.of(
                 "not listed by " + String.join(", ", node.absence().sources()),
                 "unreachable for " + node.absence().accusers(),
-                "for " + words(node.absence().unreachableFor()),
+                "for " + describe(node.absence().unreachableFor()),
                 "its etcd member does not answer");
     }
 
     /// Removes a member that is lost anyway, if what remains is safe (rule D3).
     private @Nullable MembershipPlan removal(
-            MembershipRule rule, NodeSight node, MemberSight member, List<String> evidence) {
+            MembershipRule rule, ObservedNode node, ObservedMember member, List<String> evidence) {
         String risk = riskWithout(member);
         if (risk != null) {
             holdBack(MembershipRule.REMOVAL_WAITS, named(node) + "; " + risk);
@@ -390,15 +391,15 @@ public final class MembershipPlanner {
                 rule, named(node), evidence, new MembershipChange.Remove(member.member().id()));
     }
 
-    private @Nullable String riskWithout(MemberSight gone) {
+    private @Nullable String riskWithout(ObservedMember gone) {
         if (gone.member().learner()) {
             return null;
         }
         if (!isSafeWithout(gone)) {
             return "without it too few of etcd's voters would answer";
         }
-        for (MemberSight voter : voters) {
-            NodeSight node = nodeOf(voter);
+        for (ObservedMember voter : voters) {
+            ObservedNode node = nodeOf(voter);
             if (!voter.equals(gone) && !voter.answers() && (node == null || !isGone(node))) {
                 return named(voter) + " does not answer either, and may come back";
             }
@@ -407,7 +408,7 @@ public final class MembershipPlanner {
     }
 
     private @Nullable MembershipPlan forgetting() {
-        for (NodeSight node : facts.nodes()) {
+        for (ObservedNode node : facts.nodes()) {
             if (memberOf(node) == null
                     && !isSelf(node)
                     && isGone(node)
@@ -429,9 +430,9 @@ public final class MembershipPlanner {
             return null;
         }
         boolean othersWait = !waiting.isEmpty();
-        NodeSight node = nodeOf(learner);
+        ObservedNode node = nodeOf(learner);
         if (!learner.answers()) {
-            boolean orphan = node == null || node.silentFor().compareTo(LEARNER_PATIENCE) >= 0;
+            boolean orphan = node == null || node.staleFor().compareTo(LEARNER_TIMEOUT) >= 0;
             boolean neverStarted = learner.member().name().isEmpty();
             if (neverStarted && (node == null || (othersWait && !node.isFresh()))) {
                 // Its node has gone, or moved: it will never know this place for its own.
@@ -443,14 +444,14 @@ public final class MembershipPlanner {
                                 "no node has been at " + learner.member().peerUrls() + " of late"),
                         new MembershipChange.Remove(learner.member().id()));
             }
-            if (learner.knownFor().compareTo(LEARNER_PATIENCE) >= 0
+            if (learner.knownFor().compareTo(LEARNER_TIMEOUT) >= 0
                     && (othersWait ? orphan || neverStarted : orphan && neverStarted)) {
                 return change(
                         MembershipRule.LEARNER_FAILED,
                         named(learner),
                         List.of(
                                 "it has not answered",
-                                "it was added " + words(learner.knownFor()) + " ago"),
+                                "it was added " + describe(learner.knownFor()) + " ago"),
                         new MembershipChange.Remove(learner.member().id()));
             }
             holdBack(
@@ -482,22 +483,22 @@ public final class MembershipPlanner {
     /// or the last one has to go.
     private boolean isVoteUseful(boolean othersWait) {
         int then = voters.size() + 1;
-        return then <= MOST_VOTERS
-                && (then % 2 == 1 || othersWait || voters.stream().anyMatch(this::isOnItsWayOut));
+        return then <= MAX_VOTERS
+                && (then % 2 == 1 || othersWait || voters.stream().anyMatch(this::isLeaving));
     }
 
-    private boolean isOnItsWayOut(MemberSight voter) {
-        NodeSight node = nodeOf(voter);
+    private boolean isLeaving(ObservedMember voter) {
+        ObservedNode node = nodeOf(voter);
         return node != null
                 && (node.record().leaves()
                         || (!voter.answers() && (isGone(node) || successorOf(node) != null)));
     }
 
     private @Nullable MembershipPlan adding() {
-        if (learner != null || waiting.isEmpty() || voters.size() >= MOST_VOTERS) {
+        if (learner != null || waiting.isEmpty() || voters.size() >= MAX_VOTERS) {
             return null;
         }
-        for (MemberSight voter : voters) {
+        for (ObservedMember voter : voters) {
             String why =
                     !voter.answers()
                             ? " does not answer" + ifLost(voter)
@@ -511,7 +512,7 @@ public final class MembershipPlanner {
                 return null;
             }
         }
-        NodeSight next = waiting.getFirst();
+        ObservedNode next = waiting.getFirst();
         return change(
                 MembershipRule.ADDS_LEARNER,
                 named(next),
@@ -519,7 +520,7 @@ public final class MembershipPlanner {
                 new MembershipChange.AddLearner(next.record().id(), peerUrl(next)));
     }
 
-    private boolean waitsForPlace(NodeSight node) {
+    private boolean awaitsVacancy(ObservedNode node) {
         return node.record().wantsVote()
                 && !node.record().leaves()
                 && node.isHeard()
@@ -533,46 +534,46 @@ public final class MembershipPlanner {
         return present > voters / 2;
     }
 
-    private int answering(@Nullable MemberSight except) {
+    private int answering(@Nullable ObservedMember except) {
         return (int)
                 voters.stream().filter(voter -> !voter.equals(except) && voter.answers()).count();
     }
 
-    private boolean isSafeWithout(MemberSight member) {
+    private boolean isSafeWithout(ObservedMember member) {
         return member.member().learner()
                 || (voters.size() > 1 && hasMajority(voters.size() - 1, answering(member)));
     }
 
     private long newestIndex() {
         return voters.stream()
-                .map(MemberSight::raftIndex)
+                .map(ObservedMember::raftIndex)
                 .max(Comparator.naturalOrder())
                 .orElse(0L);
     }
 
     // --- who is who ---
 
-    private boolean isSelf(NodeSight node) {
+    private boolean isSelf(ObservedNode node) {
         return node.record().id().equals(facts.self());
     }
 
-    private String peerUrl(NodeSight node) {
+    private String peerUrl(ObservedNode node) {
         return EtcdUrls.peer(node.record().address(), facts.settings().tls());
     }
 
-    private @Nullable MemberSight memberOf(NodeSight node) {
-        for (MemberSight member : facts.members()) {
+    private @Nullable ObservedMember memberOf(ObservedNode node) {
+        for (ObservedMember member : facts.members()) {
             if (member.member().name().equals(node.record().id().value())) {
                 return member;
             }
         }
         // One that has not started has no name yet.
-        MemberSight at = memberAt(peerUrl(node));
+        ObservedMember at = memberAt(peerUrl(node));
         return at != null && at.member().name().isEmpty() ? at : null;
     }
 
-    private @Nullable MemberSight memberAt(String peerUrl) {
-        for (MemberSight member : facts.members()) {
+    private @Nullable ObservedMember memberAt(String peerUrl) {
+        for (ObservedMember member : facts.members()) {
             if (member.member().peerUrls().contains(peerUrl)) {
                 return member;
             }
@@ -580,8 +581,8 @@ public final class MembershipPlanner {
         return null;
     }
 
-    private @Nullable NodeSight nodeOf(MemberSight member) {
-        for (NodeSight node : facts.nodes()) {
+    private @Nullable ObservedNode nodeOf(ObservedMember member) {
+        for (ObservedNode node : facts.nodes()) {
             if (member.equals(memberOf(node))) {
                 return node;
             }
@@ -591,25 +592,25 @@ public final class MembershipPlanner {
 
     // --- words ---
 
-    private static String named(NodeSight node) {
+    private static String named(ObservedNode node) {
         return node.record().name().value();
     }
 
-    private static String leaveCommand(NodeSight node) {
+    private static String leaveCommand(ObservedNode node) {
         return "tamada leave " + named(node);
     }
 
-    private String ifLost(MemberSight member) {
-        NodeSight node = nodeOf(member);
+    private String ifLost(ObservedMember member) {
+        ObservedNode node = nodeOf(member);
         return node == null ? "" : "; if it is permanently lost, run: " + leaveCommand(node);
     }
 
-    private String named(MemberSight member) {
-        NodeSight node = nodeOf(member);
+    private String named(ObservedMember member) {
+        ObservedNode node = nodeOf(member);
         return node != null ? named(node) : "member " + Long.toHexString(member.member().id());
     }
 
-    private static String words(Duration duration) {
+    private static String describe(Duration duration) {
         return duration.toMinutes() > 0
                 ? duration.toMinutes() + " min"
                 : duration.toSeconds() + " s";

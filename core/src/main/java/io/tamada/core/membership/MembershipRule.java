@@ -63,19 +63,19 @@ public enum MembershipRule {
     ;
 
     private final String code;
-    private final String sentence;
+    private final String message;
 
-    MembershipRule(String code, String sentence) {
+    MembershipRule(String code, String message) {
         this.code = code;
-        this.sentence = sentence;
+        this.message = message;
     }
 
     public String code() {
         return code;
     }
 
-    public String sentence() {
-        return sentence;
+    public String message() {
+        return message;
     }
 
     /// Whether a node says this on its own behalf; the other rules are those of whoever looks after
@@ -89,7 +89,7 @@ public enum MembershipRule {
     }
 
     /// Whether somebody has to look: a node is given up, or cannot find its cluster.
-    public boolean isGrave() {
+    public boolean isWarning() {
         return switch (this) {
             case SILENT,
                     SUPPLANTED,

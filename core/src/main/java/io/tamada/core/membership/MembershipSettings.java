@@ -6,14 +6,14 @@ import java.time.Duration;
 /// @param founders how many nodes have to be there and agree before a cluster is founded: as many
 ///     as are started at first, or at least more than half of them. The same on every node.
 /// @param tls whether etcd's URLs are `https`.
-/// @param silenceBeforeRemoval how long a node has to be absent and silent before it is removed
+/// @param removalDelay how long a node has to be absent and silent before it is removed
 ///     without its own word; [#NEVER] where only people do that.
 /// @param sourcesForRemoval how many sources of locations have to agree that it is absent.
 public record MembershipSettings(
         Founding founding,
         int founders,
         boolean tls,
-        Duration silenceBeforeRemoval,
+        Duration removalDelay,
         int sourcesForRemoval) {
 
     public enum Founding {
@@ -26,21 +26,21 @@ public record MembershipSettings(
     }
 
     /// However many nodes there are, so many have a vote in etcd at most.
-    public static final int MOST_VOTERS = 5;
+    public static final int MAX_VOTERS = 5;
 
     /// Longer than a location without news stays listed (125 minutes).
-    public static final Duration USUAL_SILENCE = Duration.ofHours(3);
+    public static final Duration DEFAULT_REMOVAL_DELAY = Duration.ofHours(3);
 
     public static final Duration NEVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     /// Of nodes that agree.
     public MembershipSettings(
-            int founders, boolean tls, Duration silenceBeforeRemoval, int sourcesForRemoval) {
-        this(Founding.AGREED, founders, tls, silenceBeforeRemoval, sourcesForRemoval);
+            int founders, boolean tls, Duration removalDelay, int sourcesForRemoval) {
+        this(Founding.AGREED, founders, tls, removalDelay, sourcesForRemoval);
     }
 
     public MembershipSettings {
-        if (founders < 1 || sourcesForRemoval < 1 || silenceBeforeRemoval.isNegative()) {
+        if (founders < 1 || sourcesForRemoval < 1 || removalDelay.isNegative()) {
             throw new IllegalArgumentException("founders and sources are at least one");
         }
     }

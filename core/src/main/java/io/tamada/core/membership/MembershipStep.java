@@ -4,9 +4,9 @@ import java.util.List;
 
 /// One decision about membership, for the journal, the status documents and the dry run.
 ///
-/// @param words what is done or waited for, and for whom; never with a secret in it.
+/// @param description what is done or waited for, and for whom; never with a secret in it.
 /// @param evidence the facts it rests on, a line each.
-public record MembershipStep(MembershipRule rule, String words, List<String> evidence) {
+public record MembershipStep(MembershipRule rule, String description, List<String> evidence) {
 
     public MembershipStep {
         evidence = List.copyOf(evidence);
@@ -14,6 +14,9 @@ public record MembershipStep(MembershipRule rule, String words, List<String> evi
 
     @Override
     public String toString() {
-        return rule.code() + " " + rule.sentence() + (words.isEmpty() ? "" : ": " + words);
+        return rule.code()
+                + " "
+                + rule.message()
+                + (description.isEmpty() ? "" : ": " + description);
     }
 }

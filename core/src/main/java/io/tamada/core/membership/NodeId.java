@@ -7,13 +7,13 @@ public record NodeId(String value) implements Comparable<NodeId> {
     private static final int DIGITS = 32;
 
     public NodeId {
-        if (!isOne(value)) {
+        if (!isValid(value)) {
             throw new IllegalArgumentException(
                     "a node id has 32 lower-case hexadecimal digits: '" + value + "'");
         }
     }
 
-    static boolean isOne(String text) {
+    static boolean isValid(String text) {
         return text.length() == DIGITS && text.chars().allMatch(NodeId::isHexDigit);
     }
 

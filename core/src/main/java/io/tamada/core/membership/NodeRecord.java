@@ -60,7 +60,7 @@ public record NodeRecord(
     }
 
     /// Whether only the time of writing differs.
-    public boolean saysTheSameAs(NodeRecord other) {
+    public boolean hasSameContent(NodeRecord other) {
         return new NodeRecord(
                         id,
                         name,

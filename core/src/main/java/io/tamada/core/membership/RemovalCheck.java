@@ -13,27 +13,27 @@ import java.util.function.Predicate;
 /// Decides whether `tamada leave NAME` may remove a member in its absence.
 public final class RemovalCheck {
 
-    public sealed interface Result {
+    public sealed interface RemovalResult {
 
         /// @param nodes the node records to remove; empty for a member without managed etcd.
         /// @param replaced whether a running node has taken over the name, and stays.
         record Allowed(MemberName name, List<NodeRecord> nodes, boolean replaced)
-                implements Result {}
+                implements RemovalResult {}
 
         /// The agent does not answer, but its member key has not expired yet.
-        record LeaseNotExpired(MemberName name) implements Result {}
+        record LeaseNotExpired(MemberName name) implements RemovalResult {}
 
-        record AlreadyLeft() implements Result {}
+        record AlreadyLeft() implements RemovalResult {}
 
-        record Unknown(List<String> known) implements Result {}
+        record Unknown(List<String> known) implements RemovalResult {}
 
-        record Refused(String reason) implements Result {}
+        record Refused(String reason) implements RemovalResult {}
     }
 
     /// @param remembered names of members from the cluster's events and its former leaders.
     /// @param agentAnswers whether the agent of a member answers on its REST API.
     /// @param nodeAnswers the same for the address in a node record.
-    public record Facts(
+    public record RemovalFacts(
             ClusterView view,
             EtcdMembership etcd,
             Collection<String> remembered,
@@ -43,14 +43,14 @@ public final class RemovalCheck {
     private RemovalCheck() {}
 
     /// @param typed the member's name, or the name of its slot, which `tamada list` shows.
-    public static Result check(String typed, Facts facts) {
+    public static RemovalResult check(String typed, RemovalFacts facts) {
         ClusterView view = facts.view();
         Map<String, String> known = namesBySlot(facts);
         String resolved = view.member(typed) != null ? typed : known.get(SlotName.of(typed));
         if (resolved == null) {
             return view.hasLeft(typed)
-                    ? new Result.AlreadyLeft()
-                    : new Result.Unknown(List.copyOf(known.values()));
+                    ? new RemovalResult.AlreadyLeft()
+                    : new RemovalResult.Unknown(List.copyOf(known.values()));
         }
         MemberName name = new MemberName(resolved);
         List<NodeRecord> named =
@@ -61,7 +61,7 @@ public final class RemovalCheck {
             return checkNodes(name, replaced, /* replaced= */ true, facts);
         }
         if (view.leader() != null && view.leader().name().equals(name)) {
-            return new Result.Refused(
+            return new RemovalResult.Refused(
                     name
                             + " is the leader. Run tamada switchover first. If its machine has"
                             + " failed, wait until another member has taken over.");
@@ -69,7 +69,7 @@ public final class RemovalCheck {
         if (member != null) {
             return facts.agentAnswers().test(member)
                     ? stillRuns(name, !named.isEmpty())
-                    : new Result.LeaseNotExpired(name);
+                    : new RemovalResult.LeaseNotExpired(name);
         }
         // A replacement that has not registered as a member yet already answers at its address.
         boolean starting =
@@ -80,8 +80,8 @@ public final class RemovalCheck {
         return checkNodes(name, starting ? replaced : named, starting, facts);
     }
 
-    private static Result checkNodes(
-            MemberName name, List<NodeRecord> nodes, boolean replaced, Facts facts) {
+    private static RemovalResult checkNodes(
+            MemberName name, List<NodeRecord> nodes, boolean replaced, RemovalFacts facts) {
         EtcdMembership etcd = facts.etcd();
         for (NodeRecord node : nodes) {
             if (etcd.runsEtcd(node)
@@ -91,7 +91,7 @@ public final class RemovalCheck {
         }
         int remaining = etcd.voters() - (int) nodes.stream().filter(etcd::hasVote).count();
         if (!nodes.isEmpty() && etcd.answeringVoters() <= remaining / 2) {
-            return new Result.Refused(
+            return new RemovalResult.Refused(
                     ("etcd would have no majority without %s: %d of the %d remaining voters answer."
                                     + " Unreachable nodes: %s. Start those that are not lost first.")
                             .formatted(
@@ -101,12 +101,12 @@ public final class RemovalCheck {
                                     String.join(", ", etcd.unreachableNodes())));
         }
         if (facts.view().leader() == null) {
-            return new Result.Refused(
+            return new RemovalResult.Refused(
                     ("the cluster has no leader, and %s may have the most recent data. Wait for a"
                                     + " leader; tamada why shows what prevents one.")
                             .formatted(name));
         }
-        return new Result.Allowed(name, nodes, replaced);
+        return new RemovalResult.Allowed(name, nodes, replaced);
     }
 
     private static boolean hasAddressReused(NodeRecord node, List<NodeRecord> all) {
@@ -118,8 +118,8 @@ public final class RemovalCheck {
                                         && other.address().apiPort() == node.address().apiPort());
     }
 
-    private static Result stillRuns(MemberName name, boolean managed) {
-        return new Result.Refused(
+    private static RemovalResult stillRuns(MemberName name, boolean managed) {
+        return new RemovalResult.Refused(
                 name
                         + " still answers. "
                         + (managed
@@ -130,7 +130,7 @@ public final class RemovalCheck {
     }
 
     /// Later sources take precedence, so a slot name is used only where no real name is known.
-    private static Map<String, String> namesBySlot(Facts facts) {
+    private static Map<String, String> namesBySlot(RemovalFacts facts) {
         ClusterView view = facts.view();
         TreeMap<String, String> names = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> names.put(slot, slot));

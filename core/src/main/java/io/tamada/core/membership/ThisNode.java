@@ -19,7 +19,7 @@ public record ThisNode(
         NodeId id,
         MemberName name,
         NodeAddress address,
-        @Nullable LastingName lasting,
+        @Nullable StableHostName lasting,
         boolean hostGiven,
         boolean wantsVote,
         boolean leaves,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param port zero when none is named.
 public record HostPort(String host, int port) {
 
-    private static final int HIGHEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private static final String NAME = "[0-9A-Za-z._-]{1,253}";
 
@@ -36,7 +36,7 @@ public record HostPort(String host, int port) {
             return null;
         }
         int port = parts.group(3) == null ? absentPort : Integer.parseInt(parts.group(3));
-        if (port > HIGHEST_PORT || (port == 0 && parts.group(3) != null)) {
+        if (port > MAX_PORT || (port == 0 && parts.group(3) != null)) {
             return null;
         }
         String host = parts.group(1) != null ? parts.group(1) : parts.group(2);

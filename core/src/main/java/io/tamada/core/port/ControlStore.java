@@ -3,7 +3,7 @@ package io.tamada.core.port;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.FailoverRequest;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 public interface ControlStore {
 
     /// Reads everything, linearizably.
-    Sight read(Duration timeout);
+    ClusterReadResult read(Duration timeout);
 
-    sealed interface Sight {
+    sealed interface ClusterReadResult {
 
         /// @param config the `config` key; null when there is none.
-        record Seen(ClusterView view, @Nullable StoredConfig config) implements Sight {}
+        record Seen(ClusterView view, @Nullable StoredConfig config) implements ClusterReadResult {}
 
-        record Unreachable(String reason) implements Sight {}
+        record Unreachable(String reason) implements ClusterReadResult {}
     }
 
     /// @param json as it is stored, whether or not it can be read.
@@ -27,19 +27,19 @@ public interface ControlStore {
     record StoredConfig(String json, long revision) {}
 
     /// Writes the `failover` key, whatever it holds, as Patroni does. Null parts are left out.
-    WriteOutcome request(
+    WriteResult request(
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
-            FailoverRequest.Options options,
+            FailoverRequest.FailoverOptions options,
             Duration timeout);
 
     /// Takes a request back if the key still has that modification revision.
-    WriteOutcome clearRequest(long seenRevision, Duration timeout);
+    WriteResult clearRequest(long seenRevision, Duration timeout);
 
     /// Writes the `config` key if it still has that modification revision.
-    WriteOutcome replaceConfig(String json, long seenRevision, Author author, Duration timeout);
+    WriteResult replaceConfig(String json, long seenRevision, Author author, Duration timeout);
 
     /// Writes the `config` key, whatever it holds.
-    WriteOutcome putConfig(String json, Author author, Duration timeout);
+    WriteResult putConfig(String json, Author author, Duration timeout);
 }

@@ -9,23 +9,23 @@ import java.util.List;
 public interface EtcdCluster {
 
     /// The members, read linearizably.
-    Reply<Members> members(Duration timeout);
+    EtcdResult<Members> members(Duration timeout);
 
     /// What the member at one client URL says of itself; asked of that member and no other.
-    Reply<Status> status(String clientUrl, Duration timeout);
+    EtcdResult<EtcdMemberStatus> status(String clientUrl, Duration timeout);
 
     /// Adds a learner: it receives everything and has no vote yet.
-    Reply<Members> addLearner(String peerUrl, Duration timeout);
+    EtcdResult<Members> addLearner(String peerUrl, Duration timeout);
 
     /// Gives a learner its vote; refused by etcd while it lags.
-    Reply<Members> promote(long memberId, Duration timeout);
+    EtcdResult<Members> promote(long memberId, Duration timeout);
 
-    Reply<Members> remove(long memberId, Duration timeout);
+    EtcdResult<Members> remove(long memberId, Duration timeout);
 
-    Reply<Members> changePeerUrls(long memberId, List<String> peerUrls, Duration timeout);
+    EtcdResult<Members> changePeerUrls(long memberId, List<String> peerUrls, Duration timeout);
 
     /// Asks the leader, whose client URL this is, to hand over to another voter.
-    Reply<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout);
+    EtcdResult<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout);
 
     /// @param clusterId of the cluster that has answered.
     record Members(long clusterId, List<EtcdMember> members) {
@@ -44,7 +44,7 @@ public interface EtcdCluster {
     /// @param usedBytes how much of that holds something.
     /// @param revision of the store when the member answered.
     /// @param alarms such as `NOSPACE`, and other errors, in etcd's words.
-    record Status(
+    record EtcdMemberStatus(
             long clusterId,
             long memberId,
             long leaderId,
@@ -55,18 +55,18 @@ public interface EtcdCluster {
             long revision,
             String version,
             List<String> alarms) {
-        public Status {
+        public EtcdMemberStatus {
             alarms = List.copyOf(alarms);
         }
     }
 
-    sealed interface Reply<T> {
-        record Done<T>(T value) implements Reply<T> {}
+    sealed interface EtcdResult<T> {
+        record Done<T>(T value) implements EtcdResult<T> {}
 
         /// etcd has said no, and nothing has changed.
-        record Refused<T>(String reason) implements Reply<T> {}
+        record Refused<T>(String reason) implements EtcdResult<T> {}
 
         /// No answer, or one that does not tell whether anything has changed.
-        record Unknown<T>(String reason) implements Reply<T> {}
+        record Unknown<T>(String reason) implements EtcdResult<T> {}
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.core.port;
 
-import io.tamada.core.failsafe.FailsafeAnswer;
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
+import io.tamada.core.failsafe.FailsafeResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -11,6 +11,6 @@ public interface FailsafePeers {
 
     /// @param members API URLs of those who are asked, by name.
     /// @return one answer for each; one that did not come within the timeout is missing.
-    List<FailsafeAnswer> ask(
-            FailsafeCall call, SortedMap<String, String> members, Duration timeout);
+    List<FailsafeResponse> requestAcknowledgements(
+            FailsafeRequest call, SortedMap<String, String> members, Duration timeout);
 }

@@ -5,17 +5,17 @@ import io.tamada.core.membership.NodeAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// This node's own etcd process and its data directory. `found`, `join`, `goOn` say what is wanted
-/// and return at once; the process is then kept running, with back-off, until `stop`. They may be
-/// said again at every turn: what runs already as wanted is left alone, a changed address restarts
-/// it.
+/// This node's own etcd process and its data directory. `found`, `join`, `resume` say what is
+/// wanted and return at once; the process is then kept running, with back-off, until `stop`. They
+/// may be said again at every turn: what runs already as wanted is left alone, a changed address
+/// restarts it.
 public interface LocalEtcd {
 
     /// Does not block.
     Observed observe();
 
     /// Begins a new cluster of this node alone. Only on an empty directory; refused otherwise.
-    void found(NodeAddress self);
+    void createCluster(NodeAddress self);
 
     /// Starts as a new member of an existing cluster, on an empty directory.
     ///
@@ -24,7 +24,7 @@ public interface LocalEtcd {
     void join(NodeAddress self, List<EtcdMember> members);
 
     /// Runs on the data that are there.
-    void goOn(NodeAddress self);
+    void resume(NodeAddress self);
 
     /// Ends the process; nothing is deleted.
     void stop();
@@ -35,11 +35,11 @@ public interface LocalEtcd {
     /// @return false when it could not be done, or the process still runs.
     boolean setAside(String proof);
 
-    /// @param complaint what the process last said before it ended by itself; null while it runs or
+    /// @param lastError what the process last said before it ended by itself; null while it runs or
     ///     when it has not been started.
-    record Observed(Disk disk, boolean running, @Nullable String complaint) {}
+    record Observed(DataState disk, boolean running, @Nullable String lastError) {}
 
-    enum Disk {
+    enum DataState {
         EMPTY,
         /// There are data of a member.
         DATA,

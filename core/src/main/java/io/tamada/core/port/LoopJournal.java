@@ -16,7 +16,7 @@ public interface LoopJournal {
     /// The times of the lease that are in force now differ from those of the turn before.
     ///
     /// @param wanted what the dynamic configuration asks for.
-    void timingChanged(LeaseTiming inForce, ClusterConfig wanted);
+    void timingChanged(LeaseTiming effective, ClusterConfig wanted);
 
     /// What the rungs outside the agent lack has changed.
     ///

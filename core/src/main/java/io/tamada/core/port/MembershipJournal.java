@@ -11,6 +11,6 @@ public interface MembershipJournal {
 
     /// A change was asked for: kept with its evidence (rule D4).
     ///
-    /// @param outcome in words: done, refused or unknown, and why.
-    void acted(MembershipStep step, String outcome);
+    /// @param result in words: done, refused or unknown, and why.
+    void acted(MembershipStep step, String result);
 }

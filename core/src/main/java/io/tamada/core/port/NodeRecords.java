@@ -10,20 +10,20 @@ public interface NodeRecords {
 
     /// Every record, read linearizably; one that cannot be understood is left out and told of in
     /// the log.
-    EtcdCluster.Reply<List<NodeRecord>> read(Duration timeout);
+    EtcdCluster.EtcdResult<List<NodeRecord>> read(Duration timeout);
 
     /// False when the node has been removed from the cluster; its record is not written then.
-    EtcdCluster.Reply<Boolean> write(NodeRecord record, Duration timeout);
+    EtcdCluster.EtcdResult<Boolean> write(NodeRecord record, Duration timeout);
 
     /// Removes what a node that has left has behind it: its record, and its member key unless
     /// another node's record has the same name (a new disk in the old place). False when there was
     /// nothing any more.
-    EtcdCluster.Reply<Boolean> forget(NodeRecord record, Duration timeout);
+    EtcdCluster.EtcdResult<Boolean> forget(NodeRecord record, Duration timeout);
 
     /// Takes or keeps the turn to change the membership, on a lease of its own; false when another
     /// node has it. A node holds it for `ttl` from when the request was sent.
-    EtcdCluster.Reply<Boolean> holdTurn(NodeId self, Duration ttl, Duration timeout);
+    EtcdCluster.EtcdResult<Boolean> holdLock(NodeId self, Duration ttl, Duration timeout);
 
     /// Gives the turn back, if it is ours.
-    void giveTurnBack(Duration timeout);
+    void releaseLock(Duration timeout);
 }

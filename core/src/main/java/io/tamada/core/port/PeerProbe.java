@@ -10,5 +10,5 @@ public interface PeerProbe {
 
     /// One report for each member asked, in the same order; one that did not answer within the
     /// timeout is reported as unreachable.
-    List<PeerReport> ask(List<Member> members, Duration timeout);
+    List<PeerReport> query(List<Member> members, Duration timeout);
 }

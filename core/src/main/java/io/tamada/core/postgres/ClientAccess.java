@@ -18,7 +18,7 @@ public record ClientAccess(@Nullable Serving serving, @Nullable LoginFailure fai
 
     /// The last status, if it has been confirmed recently; otherwise null.
     public @Nullable ServerStatus confirmedStatus(Monotonic now) {
-        return serving != null && now.isBefore(serving.confirmedAt().plus(ProbeBoard.FRESH))
+        return serving != null && now.isBefore(serving.confirmedAt().plus(ProbeResultHolder.FRESH))
                 ? serving.lastStatus()
                 : null;
     }

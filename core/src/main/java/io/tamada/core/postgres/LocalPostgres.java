@@ -8,37 +8,37 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param promotionAsked whether this run of the server has been asked to leave recovery: it may
 ///     follow that at any time, whatever was tried with it since.
-/// @param shutSince since when nobody new gets into the server, though it answers those who are in;
-///     null while it takes new sessions.
+/// @param refusingSince since when nobody new gets into the server, though it answers those who are
+///     in; null while it takes new sessions.
 /// @param loginFailure null unless the server accepts connections and then fails every login.
 public record LocalPostgres(
         DataDirectory directory,
         ServerProcess process,
-        Operation operation,
+        ServerTask task,
         Storage storage,
         RecoveryProgress recoveryProgress,
         LeaderSlots leaderSlots,
         boolean promotionAsked,
-        @Nullable Monotonic shutSince,
+        @Nullable Monotonic refusingSince,
         @Nullable LoginFailure loginFailure) {
 
     /// Of an instance of which only the last operation tells whether a promotion was asked for.
     public LocalPostgres(
             DataDirectory directory,
             ServerProcess process,
-            Operation operation,
+            ServerTask task,
             Storage storage,
             RecoveryProgress recoveryProgress,
             LeaderSlots leaderSlots) {
         this(
                 directory,
                 process,
-                operation,
+                task,
                 storage,
                 recoveryProgress,
                 leaderSlots,
-                operation instanceof Operation.Failed(Operation.Kind kind, _, _, _)
-                        && kind == Operation.Kind.PROMOTE,
+                task instanceof ServerTask.Failed(ServerTask.TaskKind kind, _, _, _)
+                        && kind == ServerTask.TaskKind.PROMOTE,
                 null,
                 null);
     }
@@ -46,20 +46,20 @@ public record LocalPostgres(
     public LocalPostgres(
             DataDirectory directory,
             ServerProcess process,
-            Operation operation,
+            ServerTask task,
             Storage storage,
             RecoveryProgress recoveryProgress) {
-        this(directory, process, operation, storage, recoveryProgress, LeaderSlots.NONE);
+        this(directory, process, task, storage, recoveryProgress, LeaderSlots.NONE);
     }
 
     public LocalPostgres(
-            DataDirectory directory, ServerProcess process, Operation operation, Storage storage) {
-        this(directory, process, operation, storage, RecoveryProgress.UNKNOWN);
+            DataDirectory directory, ServerProcess process, ServerTask task, Storage storage) {
+        this(directory, process, task, storage, RecoveryProgress.UNKNOWN);
     }
 
     /// Of an instance whose storage was not asked.
-    public LocalPostgres(DataDirectory directory, ServerProcess process, Operation operation) {
-        this(directory, process, operation, Storage.UNPROBED);
+    public LocalPostgres(DataDirectory directory, ServerProcess process, ServerTask task) {
+        this(directory, process, task, Storage.UNPROBED);
     }
 
     public @Nullable ServerStatus status() {
@@ -89,7 +89,7 @@ public record LocalPostgres(
     public boolean hasDied() {
         return process instanceof ServerProcess.Down(_, boolean killed, _)
                 && killed
-                && !(operation instanceof Operation.Running);
+                && !(task instanceof ServerTask.Running);
     }
 
     public @Nullable ControlData control() {
@@ -101,8 +101,8 @@ public record LocalPostgres(
     /// Whether what looks like a silent postmaster is one of those that let nobody write: initdb
     /// and pg_rewind run the server in single-user mode, which leaves a `postmaster.pid`, and a
     /// start as a standby writes `standby.signal` before anything else.
-    private boolean isSilentByDesign() {
-        return operation instanceof Operation.Running(Operation.Kind kind, _, _)
+    private boolean isExpectedUnresponsive() {
+        return task instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)
                 && switch (kind) {
                     case INITDB, CLONE, REWIND, START_AS_STANDBY -> true;
                     case PROVISION, START_AS_PRIMARY, STOP, PROMOTE, PRE_PROMOTE -> false;
@@ -112,8 +112,9 @@ public record LocalPostgres(
     /// Whether the server might accept writes now or in a moment: it has not been seen in
     /// recovery, and a process is there.
     public boolean mayBePrimary() {
-        if (operation instanceof Operation.Running(Operation.Kind kind, _, _)
-                && (kind == Operation.Kind.PROMOTE || kind == Operation.Kind.START_AS_PRIMARY)) {
+        if (task instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)
+                && (kind == ServerTask.TaskKind.PROMOTE
+                        || kind == ServerTask.TaskKind.START_AS_PRIMARY)) {
             return true;
         }
         return switch (process) {
@@ -122,7 +123,7 @@ public record LocalPostgres(
                     !status.inRecovery() || promotionAsked;
             case ServerProcess.NotAnswering _ ->
                     promotionAsked
-                            || (!isSilentByDesign()
+                            || (!isExpectedUnresponsive()
                                     && !(directory
                                                     instanceof
                                                     DataDirectory.Ready(

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What the loop may ask of the local instance. All are idempotent; the long ones mean "be doing
-/// this" and report back as {@link Operation}.
+/// this" and report back as {@link ServerTask}.
 public sealed interface PostgresCommand {
 
     /// Creates a new instance in the empty data directory.
@@ -90,8 +90,9 @@ public sealed interface PostgresCommand {
     }
 
     /// Sets whom commits wait for and who may connect, by reload; on a server that is down, for
-    /// its next start as a primary. {@link ServerStatus.Synchronous} shows what is in force.
-    record SetSynchronousStandbys(StandbyNames names, ClientGate gate) implements PostgresCommand {}
+    /// its next start as a primary. {@link ServerStatus.SyncStatus} shows what is in force.
+    record SetSynchronousStandbys(StandbyNames names, ClientAdmission gate)
+            implements PostgresCommand {}
 
     record Checkpoint() implements PostgresCommand {}
 

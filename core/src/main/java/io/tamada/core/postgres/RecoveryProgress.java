@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hasLed whether this directory was a primary's since it was copied, was rewound or last
 ///     streamed: then it may hold WAL that nobody else has.
 /// @param restores whether it can restore WAL from an archive (`restore_command`).
-/// @param trouble why it does not start or stream; null when that is not known.
+/// @param problem why it does not start or stream; null when that is not known.
 /// @param remote the cluster that this one follows; null when it follows none, or that one has not
 ///     been asked since it matters.
 /// @param leader what the leader's server has said of its timeline; null when it was not asked.
@@ -21,9 +21,9 @@ public record RecoveryProgress(
         long progressCounter,
         boolean hasLed,
         boolean restores,
-        @Nullable Trouble trouble,
-        @Nullable Remote remote,
-        @Nullable Told leader,
+        @Nullable RecoveryProblem problem,
+        @Nullable RemotePrimary remote,
+        @Nullable TimelineResponse leader,
         Duration applyDelay) {
 
     /// Of an instance whose leader was not asked for its timeline.
@@ -31,24 +31,27 @@ public record RecoveryProgress(
             long progressCounter,
             boolean hasLed,
             boolean restores,
-            @Nullable Trouble trouble,
-            @Nullable Remote remote) {
-        this(progressCounter, hasLed, restores, trouble, remote, null, Duration.ZERO);
+            @Nullable RecoveryProblem problem,
+            @Nullable RemotePrimary remote) {
+        this(progressCounter, hasLed, restores, problem, remote, null, Duration.ZERO);
     }
 
     /// Of an instance whose cluster follows no other one.
     public RecoveryProgress(
-            long progressCounter, boolean hasLed, boolean restores, @Nullable Trouble trouble) {
-        this(progressCounter, hasLed, restores, trouble, null);
+            long progressCounter,
+            boolean hasLed,
+            boolean restores,
+            @Nullable RecoveryProblem problem) {
+        this(progressCounter, hasLed, restores, problem, null);
     }
 
     /// Of an instance that nobody looked at: the cautious answers.
     public static final RecoveryProgress UNKNOWN = new RecoveryProgress(-1, true, false, null);
 
     /// What keeps an instance from streaming, in words for the operator.
-    public record Trouble(Kind kind, String reason) {
+    public record RecoveryProblem(ProblemKind kind, String reason) {
 
-        public enum Kind {
+        public enum ProblemKind {
             /// Its own recovery fails: its files or its WAL are damaged or incomplete.
             RECOVERY_FAILS,
             /// The upstream has removed WAL that it still needs.
@@ -64,24 +67,27 @@ public record RecoveryProgress(
     /// @param answers whether it has said anything.
     /// @param timeline null when it has not said that it is a primary.
     /// @param history of that timeline.
-    public record Remote(boolean answers, @Nullable Timeline timeline, TimelineHistory history) {
+    public record RemotePrimary(
+            boolean answers, @Nullable Timeline timeline, TimelineHistory history) {
 
-        public static final Remote SILENT = new Remote(false, null, TimelineHistory.EMPTY);
+        public static final RemotePrimary UNREACHABLE =
+                new RemotePrimary(false, null, TimelineHistory.EMPTY);
 
         /// It is a standby, which may lag behind its own cluster, so that its timeline proves
         /// nothing; or it answers this agent with a refusal.
-        public static final Remote UNTOLD = new Remote(true, null, TimelineHistory.EMPTY);
+        public static final RemotePrimary UNKNOWN_TIMELINE =
+                new RemotePrimary(true, null, TimelineHistory.EMPTY);
 
         /// A primary.
-        public Remote(Timeline timeline, TimelineHistory history) {
+        public RemotePrimary(Timeline timeline, TimelineHistory history) {
             this(true, timeline, history);
         }
     }
 
     /// The last answer of a server that was asked for its timeline.
-    public record Told(Upstream server, Remote answer) {}
+    public record TimelineResponse(Upstream server, RemotePrimary answer) {}
 
-    public boolean hasTrouble(Trouble.Kind kind) {
-        return trouble != null && trouble.kind() == kind;
+    public boolean hasProblem(RecoveryProblem.ProblemKind kind) {
+        return problem != null && problem.kind() == kind;
     }
 }

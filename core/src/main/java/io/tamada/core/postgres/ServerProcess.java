@@ -11,7 +11,7 @@ public sealed interface ServerProcess {
     /// @param crashed whether it has ended though nobody asked it to.
     /// @param killed whether it has left its lock file, too. One that somebody has stopped has not,
     ///     and may be started again by the same hand at any moment.
-    /// @param commitsWaited as [ServerStatus.Synchronous#commitsWait] in its last answer as a
+    /// @param commitsWaited as [ServerStatus.SyncStatus#commitsWait] in its last answer as a
     ///     primary.
     record Down(boolean crashed, boolean killed, boolean commitsWaited) implements ServerProcess {
         public Down(boolean crashed) {
@@ -43,9 +43,9 @@ public sealed interface ServerProcess {
 
     /// What the member says of its server, in its record and in its answers.
     ///
-    /// @param operation what is being done, or was done last.
-    default MemberState state(Operation operation) {
-        if (operation instanceof Operation.Running(Operation.Kind kind, _, _)) {
+    /// @param task what is being done, or was done last.
+    default MemberState state(ServerTask task) {
+        if (task instanceof ServerTask.Running(ServerTask.TaskKind kind, _, _)) {
             return switch (kind) {
                 case INITDB -> MemberState.INITIALIZING;
                 case CLONE -> MemberState.CREATING_REPLICA;
@@ -56,7 +56,7 @@ public sealed interface ServerProcess {
                 case PROMOTE, PRE_PROMOTE, PROVISION -> state();
             };
         }
-        if (operation instanceof Operation.Failed failed && this instanceof Down) {
+        if (task instanceof ServerTask.Failed failed && this instanceof Down) {
             return switch (failed.kind()) {
                 case INITDB -> MemberState.INITDB_FAILED;
                 case START_AS_PRIMARY, START_AS_STANDBY -> MemberState.START_FAILED;

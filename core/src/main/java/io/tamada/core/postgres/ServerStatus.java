@@ -48,7 +48,7 @@ public record ServerStatus(
         PendingRestart restart,
         int serverVersion,
         String postmasterStart,
-        Synchronous synchronous,
+        SyncStatus synchronous,
         boolean decodes,
         Replay replay,
         ReplayWait replayWait)
@@ -199,33 +199,34 @@ public record ServerStatus(
     /// What the server says of its synchronous replication.
     ///
     /// @param standbyNames `synchronous_standby_names` in force, as it is written.
-    /// @param gate whether only the roles of the agents may connect.
+    /// @param admission whether only the roles of the agents may connect.
     /// @param checkpointerListens whether the checkpointer is at a place where it has read the
     ///     configuration and would read a new one at once (`pg_stat_activity.wait_event`).
     /// @param isChanging whether other names may have been on their way to the server when it was
     ///     asked.
     /// @param commitsWait whether neither the server nor a role or database has lowered
     ///     `synchronous_commit`. What single sessions set cannot be seen.
-    public record Synchronous(
+    public record SyncStatus(
             String standbyNames,
-            ClientGate gate,
+            ClientAdmission admission,
             boolean checkpointerListens,
             boolean isChanging,
             boolean commitsWait) {
 
-        public Synchronous(String standbyNames, ClientGate gate, boolean checkpointerListens) {
-            this(standbyNames, gate, checkpointerListens, false, true);
+        public SyncStatus(
+                String standbyNames, ClientAdmission admission, boolean checkpointerListens) {
+            this(standbyNames, admission, checkpointerListens, false, true);
         }
 
-        public static final Synchronous NONE = new Synchronous("", ClientGate.OPEN, true);
+        public static final SyncStatus NONE = new SyncStatus("", ClientAdmission.OPEN, true);
     }
 
     /// How long ago the standby has confirmed what it has received last, by what it has done with
     /// it; null where PostgreSQL does not say, as on a server without writes.
-    public record Lag(
+    public record ReplicationLag(
             @Nullable Duration write, @Nullable Duration flush, @Nullable Duration replay) {
 
-        public static final Lag UNKNOWN = new Lag(null, null, null);
+        public static final ReplicationLag UNKNOWN = new ReplicationLag(null, null, null);
     }
 
     /// A row of `pg_stat_replication`.
@@ -243,7 +244,7 @@ public record ServerStatus(
             @Nullable Lsn written,
             @Nullable Lsn flushed,
             @Nullable Lsn replayed,
-            Lag lag,
+            ReplicationLag lag,
             long pid) {
 
         /// Whether it has caught up, and gets WAL as it is written.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param data room in the data directory's file system; null when it is not known.
 /// @param wal room where the WAL is, if that is another file system; null otherwise.
-public record Storage(Verdict verdict, @Nullable Space data, @Nullable Space wal) {
+public record Storage(StorageHealth verdict, @Nullable Space data, @Nullable Space wal) {
 
     /// Nothing was tried yet, or there is no instance to try it on.
     public static final Storage UNPROBED = new Storage(new Unprobed(), null, null);
@@ -19,31 +19,31 @@ public record Storage(Verdict verdict, @Nullable Space data, @Nullable Space wal
     /// A server that starts or is promoted needs a new WAL segment; this is their usual size.
     private static final long WAL_SEGMENT_BYTES = 16L << 20;
 
-    public sealed interface Verdict {}
+    public sealed interface StorageHealth {}
 
-    public record Unprobed() implements Verdict {}
+    public record Unprobed() implements StorageHealth {}
 
-    /// @param provenAt when the last write was begun that has ended well.
-    public record Good(Monotonic provenAt) implements Verdict {}
+    /// @param confirmedAt when the last write was begun that has ended well.
+    public record Good(Monotonic confirmedAt) implements StorageHealth {}
 
     /// The storage has refused a write: full, read-only, broken.
     ///
     /// @param since when the first of these writes was begun.
-    public record Failing(String reason, Monotonic since) implements Verdict {}
+    public record Failing(String reason, Monotonic since) implements StorageHealth {}
 
     /// A write was begun and has not returned.
     ///
     /// @param since when it was begun, or the failing one before it.
-    public record Late(Monotonic since) implements Verdict {}
+    public record Stalled(Monotonic since) implements StorageHealth {}
 
     /// In bytes, as the file system gives them to the server's user.
     public record Space(long freeBytes, long totalBytes) {}
 
     /// The trouble, in words that do not change while it lasts; null when none is known.
-    public @Nullable String trouble() {
+    public @Nullable String problem() {
         return switch (verdict) {
             case Failing(String reason, _) -> "its storage refuses writes: " + reason;
-            case Late _ -> "its storage hangs: a write has not returned";
+            case Stalled _ -> "its storage hangs: a write has not returned";
             case Unprobed _, Good _ -> null;
         };
     }
@@ -52,9 +52,9 @@ public record Storage(Verdict verdict, @Nullable Space data, @Nullable Space wal
     /// when nothing speaks against it. A primary that runs already may do well in little room,
     /// because it uses old segments again.
     public @Nullable String whyNoPrimary() {
-        String trouble = trouble();
-        if (trouble != null) {
-            return trouble;
+        String problem = problem();
+        if (problem != null) {
+            return problem;
         }
         Space room = wal == null ? data : wal;
         return room != null && room.freeBytes() < WAL_SEGMENT_BYTES
@@ -63,10 +63,10 @@ public record Storage(Verdict verdict, @Nullable Space data, @Nullable Space wal
     }
 
     /// Since when; null when nothing is known to be wrong.
-    public @Nullable Monotonic troubledSince() {
+    public @Nullable Monotonic failingSince() {
         return switch (verdict) {
             case Failing(_, Monotonic since) -> since;
-            case Late(Monotonic since) -> since;
+            case Stalled(Monotonic since) -> since;
             case Unprobed _, Good _ -> null;
         };
     }

@@ -1,6 +1,6 @@
 package io.tamada.core.quorum;
 
-import io.tamada.core.cluster.ClusterConfig.Synchronous;
+import io.tamada.core.cluster.ClusterConfig.SyncSettings;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
@@ -60,7 +60,7 @@ public final class SyncCandidates {
     /// @param rebuilding the member that is to replace its data by a copy; null when none is.
     /// @param hasLeft whether a member has left the cluster permanently.
     public static SyncTarget choose(
-            Synchronous settings,
+            SyncSettings settings,
             MemberName leader,
             List<Member> members,
             @Nullable SyncState published,
@@ -81,7 +81,7 @@ public final class SyncCandidates {
                 reached = status.position();
             }
             if (reached != null
-                    && (present || member.saysThatItStreams())
+                    && (present || member.reportsStreaming())
                     && !isShared(status, name, settings.nodeCount())
                     && isEligible(member, leader, members)
                     && isOnTimeline(member, status.timeline())) {
@@ -202,7 +202,7 @@ public final class SyncCandidates {
     }
 
     private static boolean isTooFarBehind(
-            Candidate candidate, Lsn reference, Synchronous settings) {
+            Candidate candidate, Lsn reference, SyncSettings settings) {
         long bound = settings.maximumLagOnSyncnodeBytes();
         if (bound <= 0) {
             return false;

@@ -20,50 +20,50 @@ public final class SyncTransition {
     private SyncTransition() {}
 
     /// @param published the `sync` key; null when there is none.
-    /// @param doubt whether an earlier write of the key may still arrive.
-    /// @param inForce what the server says it waits for.
+    /// @param pendingWrite whether an earlier write of the key may still arrive.
+    /// @param effective what the server says it waits for.
     /// @param reach how far that has come into force.
     /// @param caughtUp names, in lower case, of the standbys that have flushed all that was
-    ///     written when `inForce` came into force.
-    public record Facts(
+    ///     written when `effective` came into force.
+    public record SyncInputs(
             MemberName leader,
             @Nullable SyncState published,
-            Doubt doubt,
-            StandbyNames inForce,
-            Reach reach,
+            UnresolvedWrite pendingWrite,
+            StandbyNames effective,
+            Propagation reach,
             Set<String> caughtUp) {
 
-        public Facts {
+        public SyncInputs {
             caughtUp = new TreeSet<>(caughtUp);
         }
     }
 
-    public enum Doubt {
+    public enum UnresolvedWrite {
         NONE,
         EARLIER_WRITE_MAY_ARRIVE
     }
 
-    public enum Reach {
+    public enum Propagation {
         /// Some process of the server may still act by other names.
         SOME_PROCESSES,
         EVERYWHERE
     }
 
-    public static SyncStep next(Facts facts, SyncTarget target) {
+    public static SyncStep next(SyncInputs facts, SyncTarget target) {
         SyncState published = facts.published();
         if (published == null
                 || !published.isLeader(facts.leader())
-                || !Overlap.holds(facts.inForce(), published)) {
+                || !Overlap.holds(facts.effective(), published)) {
             // Whatever it was, it promises what nobody keeps. That we lead is true at any time.
             return new SyncStep.Publish(SyncState.leaderOnly(facts.leader()));
         }
-        if (facts.doubt() == Doubt.EARLIER_WRITE_MAY_ARRIVE) {
+        if (facts.pendingWrite() == UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE) {
             // Written again, the key has another revision, and the straggler is refused.
             return new SyncStep.Publish(published);
         }
         SyncState wanted = target.state(facts.leader());
         if (isSame(published, wanted)) {
-            return facts.inForce().equals(target.names())
+            return facts.effective().equals(target.names())
                     ? new SyncStep.Settled()
                     : new SyncStep.SetNames(target.names());
         }
@@ -72,17 +72,17 @@ public final class SyncTransition {
         }
         StandbyNames names =
                 Overlap.holds(target.names(), published) ? target.names() : both(published, target);
-        return facts.inForce().equals(names)
+        return facts.effective().equals(names)
                 ? new SyncStep.Await(wanted)
                 : new SyncStep.SetNames(names);
     }
 
-    private static boolean mayPublish(Facts facts, SyncState published, SyncState wanted) {
-        if (!Overlap.holds(facts.inForce(), wanted)) {
+    private static boolean mayPublish(SyncInputs facts, SyncState published, SyncState wanted) {
+        if (!Overlap.holds(facts.effective(), wanted)) {
             return false;
         }
         return Overlap.onlyRestricts(published, wanted)
-                || (facts.reach() == Reach.EVERYWHERE
+                || (facts.reach() == Propagation.EVERYWHERE
                         && Overlap.hasCaughtUp(wanted, facts.caughtUp()));
     }
 

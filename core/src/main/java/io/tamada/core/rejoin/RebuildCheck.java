@@ -32,7 +32,7 @@ public final class RebuildCheck {
             @Nullable Lsn reached,
             Lsn leaderPosition) {
         var settings = config.postgres();
-        if (rejoinState.copies().areSpent()) {
+        if (rejoinState.copies().areExhausted()) {
             return "%d new copies in a row have never streamed, and another one would fail like them: look into the server's log"
                             .formatted(rejoinState.copies().inARow())
                     + BY_HAND;

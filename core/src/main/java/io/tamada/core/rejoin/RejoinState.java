@@ -12,44 +12,45 @@ import org.jspecify.annotations.Nullable;
 /// @param lag null while the lag is within the limit.
 /// @param stalls how often in a row an operation of this rung was called off because it did not get
 ///     on.
-/// @param hopeless why this directory will never stream; null when it may.
-/// @param rewindSpentOn the leader's timeline against which rewinding was given up; or null.
+/// @param unrecoverable why this directory will never stream; null when it may.
+/// @param rewindsExhaustedOn the leader's timeline against which rewinding was given up; or null.
 /// @param copies the new copies, one after the other, of which none has streamed yet.
 /// @param note what is told to the others; null when all is well.
 @RecordBuilder
 public record RejoinState(
-        @Nullable Progress progress,
-        @Nullable Lag lag,
+        @Nullable ProgressWatch progress,
+        @Nullable StandbyLag lag,
         int stalls,
-        @Nullable String hopeless,
-        @Nullable Timeline rewindSpentOn,
+        @Nullable String unrecoverable,
+        @Nullable Timeline rewindsExhaustedOn,
         Copies copies,
         @Nullable RejoinNote note)
         implements RejoinStateBuilder.With {
 
     /// How often a new copy may be tried before that is given up: the first may have been a bad
     /// one, or its WAL may have gone before it streamed; what spoils every one is elsewhere.
-    public static final int MOST_COPIES = 3;
+    public static final int MAX_COPIES = 3;
 
     /// @param inARow how many.
     /// @param lastAt when the latest of them was there; null when there is none.
     public record Copies(int inARow, @Nullable Monotonic lastAt) {
         public static final Copies NONE = new Copies(0, null);
 
-        public boolean areSpent() {
-            return inARow >= MOST_COPIES;
+        public boolean areExhausted() {
+            return inARow >= MAX_COPIES;
         }
     }
 
     public static final RejoinState NONE =
             new RejoinState(null, null, 0, null, null, Copies.NONE, null);
 
-    public RejoinState withProgress(@Nullable Progress next, @Nullable Lag nextLag) {
-        return new RejoinState(next, nextLag, stalls, hopeless, rewindSpentOn, copies, note);
+    public RejoinState withProgress(@Nullable ProgressWatch next, @Nullable StandbyLag nextLag) {
+        return new RejoinState(
+                next, nextLag, stalls, unrecoverable, rewindsExhaustedOn, copies, note);
     }
 
     /// What was under way got no further and was called off.
-    public RejoinState calledOff() {
+    public RejoinState cancelled() {
         return with().stalls(stalls + 1).progress(null).build();
     }
 

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class SlotCopying {
 
     /// A copy restarts the server; one that does not last is not made over and over.
-    static final Duration PAUSE = Duration.ofMinutes(1);
+    static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
     /// One that lacks WAL is of no use if the leader dies, and a later one will have it: a standby
     /// that was just cloned has no WAL of before, and the leader's slot soon needs none.
-    static final Duration BROKEN_PAUSE = Duration.ofSeconds(10);
+    static final Duration BROKEN_RETRY_DELAY = Duration.ofSeconds(10);
 
     private SlotCopying() {}
 
@@ -145,20 +145,22 @@ public final class SlotCopying {
     }
 
     /// Whether there is something to ask the leader about its slots.
-    public static boolean hasQuestions(SlotFacts facts) {
+    public static boolean needsLeaderQuery(SlotFacts facts) {
         return facts.status().streaming()
-                && (!facts.memory().copies().inDoubt().isEmpty()
+                && (!facts.memory().copies().unverified().isEmpty()
                         || !missing(facts, LeaderSlots.NONE.slots()).isEmpty());
     }
 
     /// The slots that are to be copied now, by a restart of this standby.
     public static SortedMap<String, Logical> due(SlotFacts facts) {
-        LeaderSlots said = facts.leaderSlots();
+        LeaderSlots reported = facts.leaderSlots();
         boolean known =
-                said.leader() != null
-                        && said.readable()
-                        && said.leader().equals(address(facts.view()));
-        return known && facts.status().streaming() ? missing(facts, said.slots()) : new TreeMap<>();
+                reported.leader() != null
+                        && reported.readable()
+                        && reported.leader().equals(address(facts.view()));
+        return known && facts.status().streaming()
+                ? missing(facts, reported.slots())
+                : new TreeMap<>();
     }
 
     /// @param leaders what the leader has; where that is not asked for, empty.
@@ -168,13 +170,13 @@ public final class SlotCopying {
         if (facts.leads() || !facts.status().decodes()) {
             return missing;
         }
-        SortedMap<String, WantedSlots.Wanted> wanted = WantedSlots.of(facts);
+        SortedMap<String, WantedSlots.WantedSlot> wanted = WantedSlots.of(facts);
         wanted.forEach(
                 (name, runMode) -> {
                     Logical logical = runMode.logical();
                     Monotonic since = facts.memory().copies().since().get(name);
                     SlotState here = facts.status().slot(name);
-                    Duration pause = here == null ? PAUSE : BROKEN_PAUSE;
+                    Duration pause = here == null ? RETRY_DELAY : BROKEN_RETRY_DELAY;
                     if (logical != null
                             && runMode.position() != null
                             && isMissing(name, facts)

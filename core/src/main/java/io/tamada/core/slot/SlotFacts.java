@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// All that a plan for slots may know.
 ///
 /// @param leads whether we hold the lease and the server is the primary.
-/// @param patience how long a slot must have been idle before it counts as a stranger: a ttl, in
+/// @param timeout how long a slot must have been idle before it counts as a stranger: a ttl, in
 ///     which every member that lives renews its record.
 /// @param leaderSlots what the leader has said of its slots.
-/// @param walRoomBytes free room where the WAL is; null when it is not known.
+/// @param walHeadroomBytes free room where the WAL is; null when it is not known.
 public record SlotFacts(
         MemberName self,
         MemberTags tags,
@@ -27,5 +27,5 @@ public record SlotFacts(
         LeaderSlots leaderSlots,
         SlotMemory memory,
         Monotonic now,
-        Duration patience,
-        @Nullable Long walRoomBytes) {}
+        Duration timeout,
+        @Nullable Long walHeadroomBytes) {}

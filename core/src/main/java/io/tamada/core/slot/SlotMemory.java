@@ -33,7 +33,7 @@ public record SlotMemory(
         SortedMap<String, Monotonic> claimedAt,
         SortedSet<String> expired,
         SortedMap<String, Monotonic> idleSince,
-        CopyMemory copies) {
+        SlotCopyMemory copies) {
 
     public static final SlotMemory NONE =
             new SlotMemory(
@@ -42,7 +42,7 @@ public record SlotMemory(
                     new TreeMap<>(),
                     new TreeSet<>(),
                     new TreeMap<>(),
-                    CopyMemory.NONE);
+                    SlotCopyMemory.NONE);
 
     public SlotMemory {
         claimedAt = Collections.unmodifiableSortedMap(new TreeMap<>(claimedAt));
@@ -73,13 +73,13 @@ public record SlotMemory(
         return new SlotMemory(leads, since, claimed, gone, idle(status, now), copies);
     }
 
-    /// @param said what the leader has said of its slots.
+    /// @param reported what the leader has said of its slots.
     /// @param slotOnLeader as {@link SlotCopying#slotOnLeader}.
     public SlotMemory compared(
             ClusterView view,
             @Nullable ServerStatus status,
             SlotSettings settings,
-            LeaderSlots said,
+            LeaderSlots reported,
             @Nullable String slotOnLeader,
             Monotonic now) {
         return status == null
@@ -90,7 +90,7 @@ public record SlotMemory(
                         claimedAt,
                         expired,
                         idleSince,
-                        copies.next(view, status, settings, said, slotOnLeader, now));
+                        copies.next(view, status, settings, reported, slotOnLeader, now));
     }
 
     private static SortedMap<String, Monotonic> taken(ClusterView view, Monotonic now) {

@@ -10,8 +10,8 @@ import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
-import io.tamada.core.slot.WantedSlots.Kind;
-import io.tamada.core.slot.WantedSlots.Wanted;
+import io.tamada.core.slot.WantedSlots.SlotPurpose;
+import io.tamada.core.slot.WantedSlots.WantedSlot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         notices = List.copyOf(notices);
     }
 
-    public enum Reason {
+    public enum NoticeReason {
         /// No member and no setting claims it.
         UNKNOWN,
         /// Its member has been absent for `member_slots_ttl`.
@@ -60,16 +60,16 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         UNSAFE
     }
 
-    public record Notice(Reason reason, String text) {}
+    public record Notice(NoticeReason reason, String text) {}
 
     public static SlotPlan of(SlotFacts facts) {
-        SortedMap<String, Wanted> wanted = WantedSlots.of(facts);
+        SortedMap<String, WantedSlot> wanted = WantedSlots.of(facts);
         List<PostgresCommand> drops = new ArrayList<>();
         List<PostgresCommand> creations = new ArrayList<>();
         SortedMap<String, Lsn> advances = new TreeMap<>();
         List<Notice> notices = new ArrayList<>();
         for (SlotState slot : facts.status().slots()) {
-            Wanted runMode = wanted.get(slot.name());
+            WantedSlot runMode = wanted.get(slot.name());
             boolean isInTheWay = isInTheWay(slot, facts);
             if (!isInTheWay && isLeftAlone(slot, facts.config().slots())) {
                 continue;
@@ -77,14 +77,14 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
             Notice drop =
                     isInTheWay
                             ? new Notice(
-                                    Reason.UNFIT,
+                                    NoticeReason.UNFIT,
                                     slot.name() + ", a failover slot of the time before this one")
                             : whyDropped(slot, runMode, facts);
             if (drop != null) {
                 notices.add(drop);
                 drops.add(new PostgresCommand.DropSlot(slot.name()));
             } else if (runMode != null
-                    && runMode.kind() == Kind.IN_RESERVE
+                    && runMode.kind() == SlotPurpose.IN_RESERVE
                     && isBehind(slot, runMode.position(), facts.status(), facts.leaderSlots())) {
                 advances.put(slot.name(), runMode.position());
             }
@@ -117,7 +117,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
     }
 
     private static @Nullable Notice whyDropped(
-            SlotState slot, @Nullable Wanted runMode, SlotFacts facts) {
+            SlotState slot, @Nullable WantedSlot runMode, SlotFacts facts) {
         if (runMode == null) {
             return whyUnwanted(slot, facts);
         }
@@ -129,22 +129,26 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                                 && logical.database().equals(slot.database())
                                 && logical.plugin().equals(slot.plugin());
         if (!sameKind) {
-            return new Notice(Reason.UNFIT, slot.name() + " is of another type than configured");
-        }
-        if (facts.leads() && facts.memory().copies().inDoubt().containsKey(slot.name())) {
             return new Notice(
-                    Reason.UNSAFE,
+                    NoticeReason.UNFIT, slot.name() + " is of another type than configured");
+        }
+        if (facts.leads() && facts.memory().copies().unverified().containsKey(slot.name())) {
+            return new Notice(
+                    NoticeReason.UNSAFE,
                     slot.name() + " was copied too short a time before this server was promoted");
         }
         if (slot.lost() && (slot.physical() || !facts.leads())) {
-            return new Notice(Reason.LOST, slot.name());
+            return new Notice(NoticeReason.LOST, slot.name());
         }
-        if (slot.physical() && runMode.kind() == Kind.IN_RESERVE && slot.holdsVacuum()) {
+        if (slot.physical() && runMode.kind() == SlotPurpose.IN_RESERVE && slot.holdsVacuum()) {
             return new Notice(
-                    Reason.UNFIT, slot.name() + " holds back vacuum, and nobody uses it here");
+                    NoticeReason.UNFIT,
+                    slot.name() + " holds back vacuum, and nobody uses it here");
         }
-        if (slot.physical() && runMode.kind() == Kind.IN_RESERVE && slot.restartLsn() == null) {
-            return new Notice(Reason.UNFIT, slot.name() + " reserves no WAL");
+        if (slot.physical()
+                && runMode.kind() == SlotPurpose.IN_RESERVE
+                && slot.restartLsn() == null) {
+            return new Notice(NoticeReason.UNFIT, slot.name() + " reserves no WAL");
         }
         return overBudget(slot, facts);
     }
@@ -152,7 +156,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
     private static @Nullable Notice whyUnwanted(SlotState slot, SlotFacts facts) {
         if (facts.memory().expired().contains(slot.name())) {
             String left = facts.view().hasLeft(slot.name()) ? ", whose member has left" : "";
-            return new Notice(Reason.EXPIRED, slot.name() + left);
+            return new Notice(NoticeReason.EXPIRED, slot.name() + left);
         }
         Monotonic idle = facts.memory().idleSince().get(slot.name());
         Monotonic role = facts.memory().sameRoleSince();
@@ -167,14 +171,14 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                         && role != null
                         && role.isAtOrAfter(idle);
         if (leftOver) {
-            return new Notice(Reason.UNKNOWN, slot.name() + ", of the time before this one");
+            return new Notice(NoticeReason.UNKNOWN, slot.name() + ", of the time before this one");
         }
         boolean strange =
                 idle != null
                         && role != null
-                        && facts.now().isAtOrAfter(idle.plus(facts.patience()))
-                        && facts.now().isAtOrAfter(role.plus(facts.patience()));
-        return strange ? new Notice(Reason.UNKNOWN, slot.name()) : overBudget(slot, facts);
+                        && facts.now().isAtOrAfter(idle.plus(facts.timeout()))
+                        && facts.now().isAtOrAfter(role.plus(facts.timeout()));
+        return strange ? new Notice(NoticeReason.UNKNOWN, slot.name()) : overBudget(slot, facts);
     }
 
     private static @Nullable Notice overBudget(SlotState slot, SlotFacts facts) {
@@ -184,9 +188,9 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         }
         SlotSettings.WalBudget budget = facts.config().slots().budget();
         long retained = facts.status().position().bytesSince(restart);
-        if (budget.isExceededBy(retained, facts.walRoomBytes())) {
+        if (budget.isExceededBy(retained, facts.walHeadroomBytes())) {
             return new Notice(
-                    Reason.OVER_BUDGET,
+                    NoticeReason.OVER_BUDGET,
                     "%s holds back %d MB".formatted(slot.name(), retained >> 20));
         }
         Monotonic idle = facts.memory().idleSince().get(slot.name());
@@ -198,7 +202,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                         && facts.now().isAtOrAfter(idle.plus(time));
         return tooLong
                 ? new Notice(
-                        Reason.OVER_BUDGET,
+                        NoticeReason.OVER_BUDGET,
                         "%s has been idle for %d s".formatted(slot.name(), time.toSeconds()))
                 : null;
     }
@@ -252,18 +256,18 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
 
     private static void create(
             String name,
-            Wanted runMode,
+            WantedSlot runMode,
             SlotFacts facts,
             List<PostgresCommand> creations,
             List<Notice> notices) {
-        if (runMode.kind() == Kind.RETAINED || facts.status().slot(name) != null) {
+        if (runMode.kind() == SlotPurpose.RETAINED || facts.status().slot(name) != null) {
             return;
         }
         Logical logical = runMode.logical();
         if (logical == null) {
             Member leader = facts.view().leaderMember();
             boolean isMoved =
-                    runMode.kind() == Kind.OF_USER
+                    runMode.kind() == SlotPurpose.OF_USER
                             || runMode.position() != null
                             || leader == null
                             || leader.isTamada();
@@ -285,7 +289,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
             // has missed.
             notices.add(
                     new Notice(
-                            Reason.LEFT_BEHIND,
+                            NoticeReason.LEFT_BEHIND,
                             "%s was at %s and is not on this server; make it by hand once its consumer is"
                                             .formatted(name, runMode.position())
                                     + " in step again, or take it out of 'slots' and put it in anew"));
@@ -296,7 +300,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
     public static ClusterStatus status(SlotFacts facts, Lsn written) {
         SortedMap<String, Lsn> positions = new TreeMap<>();
         SlotSettings settings = facts.config().slots();
-        for (Map.Entry<String, Wanted> entry : WantedSlots.of(facts).entrySet()) {
+        for (Map.Entry<String, WantedSlot> entry : WantedSlots.of(facts).entrySet()) {
             Permanent permanent = settings.permanent().get(entry.getKey());
             if (settings.memberTtl().isZero() && permanent == null) {
                 continue;
@@ -314,7 +318,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
     }
 
     /// A logical slot that was left behind keeps its last position, as a sign that there was one.
-    private static @Nullable Lsn published(String name, Wanted runMode, SlotFacts facts) {
+    private static @Nullable Lsn published(String name, WantedSlot runMode, SlotFacts facts) {
         SlotState slot = facts.status().slot(name);
         if (slot == null) {
             return runMode.logical() == null ? null : runMode.position();

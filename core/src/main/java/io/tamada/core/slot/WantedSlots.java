@@ -23,9 +23,9 @@ final class WantedSlots {
 
     /// @param position to which the slot may be moved when nobody uses it; null when that is not
     ///     known.
-    record Wanted(Kind kind, @Nullable Logical logical, @Nullable Lsn position) {}
+    record WantedSlot(SlotPurpose kind, @Nullable Logical logical, @Nullable Lsn position) {}
 
-    enum Kind {
+    enum SlotPurpose {
         /// Somebody is expected to use it on this server.
         OF_USER,
         /// Kept for what may come: its owner uses another server.
@@ -36,8 +36,8 @@ final class WantedSlots {
 
     private WantedSlots() {}
 
-    static SortedMap<String, Wanted> of(SlotFacts facts) {
-        SortedMap<String, Wanted> wanted = new TreeMap<>();
+    static SortedMap<String, WantedSlot> of(SlotFacts facts) {
+        SortedMap<String, WantedSlot> wanted = new TreeMap<>();
         if (!facts.config().postgres().useSlots()) {
             return wanted;
         }
@@ -52,7 +52,7 @@ final class WantedSlots {
     }
 
     private static void members(
-            SlotFacts facts, SortedMap<String, Wanted> wanted, boolean candidate) {
+            SlotFacts facts, SortedMap<String, WantedSlot> wanted, boolean candidate) {
         ClusterView view = facts.view();
         SlotSettings settings = facts.config().slots();
         boolean keepsForAll = candidate && !settings.memberTtl().isZero();
@@ -63,9 +63,13 @@ final class WantedSlots {
             boolean used = streamsFrom(facts.self(), member, view, facts.leads());
             String slot = SlotName.of(member.name());
             if (used) {
-                wanted.put(slot, new Wanted(Kind.OF_USER, null, position(view, member, slot)));
+                wanted.put(
+                        slot,
+                        new WantedSlot(SlotPurpose.OF_USER, null, position(view, member, slot)));
             } else if (keepsForAll) {
-                wanted.put(slot, new Wanted(Kind.IN_RESERVE, null, position(view, member, slot)));
+                wanted.put(
+                        slot,
+                        new WantedSlot(SlotPurpose.IN_RESERVE, null, position(view, member, slot)));
             }
         }
     }
@@ -94,24 +98,24 @@ final class WantedSlots {
         return told == null ? own : own == null ? told : Lsn.max(told, own);
     }
 
-    private static void retained(SlotFacts facts, SortedMap<String, Wanted> wanted) {
+    private static void retained(SlotFacts facts, SortedMap<String, WantedSlot> wanted) {
         Iterable<String> kept =
                 facts.leads()
                         ? facts.memory().claimedAt().keySet()
                         : facts.view().status().retainSlots();
         for (String slot : kept) {
-            wanted.putIfAbsent(slot, new Wanted(Kind.RETAINED, null, null));
+            wanted.putIfAbsent(slot, new WantedSlot(SlotPurpose.RETAINED, null, null));
         }
     }
 
-    private static void permanent(SlotFacts facts, SortedMap<String, Wanted> wanted) {
+    private static void permanent(SlotFacts facts, SortedMap<String, WantedSlot> wanted) {
         ClusterKind other =
                 facts.config().standbyCluster() ? ClusterKind.PRIMARY : ClusterKind.STANDBY;
         for (var entry : facts.config().slots().permanent().entrySet()) {
             Permanent slot = entry.getValue();
             String name = entry.getKey();
-            Wanted member = wanted.get(name);
-            boolean ofMember = member != null && member.kind() != Kind.RETAINED;
+            WantedSlot member = wanted.get(name);
+            boolean ofMember = member != null && member.kind() != SlotPurpose.RETAINED;
             boolean wantedHere =
                     slot.logical() == null
                             || facts.leads()
@@ -120,8 +124,8 @@ final class WantedSlots {
             if (slot.kind() != other && !ofMember && wantedHere) {
                 wanted.put(
                         name,
-                        new Wanted(
-                                facts.leads() ? Kind.OF_USER : Kind.IN_RESERVE,
+                        new WantedSlot(
+                                facts.leads() ? SlotPurpose.OF_USER : SlotPurpose.IN_RESERVE,
                                 slot.logical(),
                                 facts.view().status().slots().get(name)));
             }

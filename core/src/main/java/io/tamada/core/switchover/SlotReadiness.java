@@ -5,7 +5,7 @@ import io.tamada.core.cluster.SlotSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.core.slot.CopyMemory;
+import io.tamada.core.slot.SlotCopyMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class SlotReadiness {
     ///
     /// @return null if the cluster has no permanent logical slots.
     public static @Nullable List<String> usable(
-            ClusterConfig config, LocalPostgres postgres, CopyMemory copies) {
+            ClusterConfig config, LocalPostgres postgres, SlotCopyMemory copies) {
         List<String> configured = new ArrayList<>();
         config.slots()
                 .permanent()
@@ -48,7 +48,7 @@ public final class SlotReadiness {
                     && !slot.physical()
                     && !slot.lost()
                     && !slot.leftOver()
-                    && !copies.inDoubt().containsKey(name)
+                    && !copies.unverified().containsKey(name)
                     && !(postgres.isStandby() && postgres.leaderSlots().broken().contains(name))) {
                 usable.add(name);
             }

@@ -51,7 +51,7 @@ public final class SwitchoverCheck {
     }
 
     /// Whether somebody who could be meant has not answered.
-    public static boolean isAnybodySilent(FailoverRequest request, List<PeerReport> peers) {
+    public static boolean isAnyUnreachable(FailoverRequest request, List<PeerReport> peers) {
         for (PeerReport peer : peers) {
             if (peer instanceof PeerReport.Unreachable
                     && (request.candidate() == null || request.isCandidate(peer.name()))) {

@@ -16,7 +16,7 @@ public final class Durations {
                     "\\G\\s*([0-9]{1,12}(?:\\.[0-9]{1,12})?(?:e[-+]?[0-9]{1,2})?)\\s*([a-z]*)");
 
     /// Nobody means more, and sums with it do not overflow.
-    private static final long LONGEST_MICROS = Duration.ofDays(10_000).toMillis() * 1_000;
+    private static final long MAX_MICROS = Duration.ofDays(10_000).toMillis() * 1_000;
 
     private static final long SECOND = 1_000_000;
 
@@ -41,7 +41,7 @@ public final class Durations {
             before = unit;
             end = parts.end();
         }
-        return before == 0 || end < small.length() || micros > LONGEST_MICROS
+        return before == 0 || end < small.length() || micros > MAX_MICROS
                 ? null
                 : Duration.of(Math.round(micros), ChronoUnit.MICROS);
     }

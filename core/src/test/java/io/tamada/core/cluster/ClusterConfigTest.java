@@ -37,7 +37,7 @@ class ClusterConfigTest {
 
     @Test
     void amongTamadasShortTimesCount() {
-        assertThat(config().times(5, 1, 2).build().timing(ClusterConfig.MemberKinds.ONLY_TAMADAS))
+        assertThat(config().times(5, 1, 2).build().timing(ClusterConfig.MemberKinds.TAMADA_ONLY))
                 .isEqualTo(timing(5, 1, 2));
     }
 
@@ -56,6 +56,6 @@ class ClusterConfigTest {
     @Test
     void ownOldRecordDoesNotMakeCompany() {
         assertThat(members(withIdentity(replica(A), null), replica(B)).memberKinds(A))
-                .isEqualTo(ClusterConfig.MemberKinds.ONLY_TAMADAS);
+                .isEqualTo(ClusterConfig.MemberKinds.TAMADA_ONLY);
     }
 }

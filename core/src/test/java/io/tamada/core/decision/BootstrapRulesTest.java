@@ -19,8 +19,8 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -65,17 +65,17 @@ class BootstrapRulesTest {
     @Test
     void aFailedInitdbIsTriedAgainUnderTheClaimOnceItsPauseIsOver() {
         Scene claimed = Scene.empty().holdsInitialization();
-        assertThat(commands(claimed.operation(justFailed(Kind.INITDB, 1)).decide()))
+        assertThat(commands(claimed.operation(justFailed(TaskKind.INITDB, 1)).decide()))
                 .containsExactly(new PostgresCommand.Initdb());
-        assertThat(claimed.operation(justFailed(Kind.INITDB, 2)).decide().plan())
+        assertThat(claimed.operation(justFailed(TaskKind.INITDB, 2)).decide().plan())
                 .contains(new Action.AbandonInitialization());
-        assertThat(commands(claimed.operation(failed(Kind.INITDB, 2)).decide()))
+        assertThat(commands(claimed.operation(failed(TaskKind.INITDB, 2)).decide()))
                 .containsExactly(new PostgresCommand.Initdb());
     }
 
     @Test
     void whileItPausesTheClaimIsLeftToOthers() {
-        assertThat(Scene.empty().operation(justFailed(Kind.INITDB, 2)).decide().plan())
+        assertThat(Scene.empty().operation(justFailed(TaskKind.INITDB, 2)).decide().plan())
                 .doesNotContain(new Action.ClaimInitialization());
     }
 
@@ -84,11 +84,11 @@ class BootstrapRulesTest {
         assertThat(
                         Scene.empty()
                                 .holdsInitialization()
-                                .operation(failed(Kind.INITDB, 3))
+                                .operation(failed(TaskKind.INITDB, 3))
                                 .decide()
                                 .plan())
                 .contains(new Action.AbandonInitialization());
-        assertThat(Scene.empty().operation(failed(Kind.INITDB, 3)).decide().plan())
+        assertThat(Scene.empty().operation(failed(TaskKind.INITDB, 3)).decide().plan())
                 .hasAtLeastOneElementOfType(Action.Exit.class);
     }
 
@@ -111,7 +111,7 @@ class BootstrapRulesTest {
         assertThat(
                         Scene.leading()
                                 .holdsInitialization()
-                                .operation(failed(Kind.PROVISION, 1))
+                                .operation(failed(TaskKind.PROVISION, 1))
                                 .decide()
                                 .plan())
                 .hasAtLeastOneElementOfType(Action.Exit.class);
@@ -144,10 +144,10 @@ class BootstrapRulesTest {
     @Test
     void aCloneThatFailsIsTriedAgainEverLaterButWithinAMinute() {
         Scene cloning = Scene.following().directory(new DataDirectory.Empty()).process(down());
-        assertThat(commands(cloning.operation(justFailed(Kind.CLONE, 1)).decide()))
+        assertThat(commands(cloning.operation(justFailed(TaskKind.CLONE, 1)).decide()))
                 .containsExactly(new PostgresCommand.Clone(B, AT_B));
-        assertThat(commands(cloning.operation(justFailed(Kind.CLONE, 99)).decide())).isEmpty();
-        assertThat(commands(cloning.operation(failed(Kind.CLONE, 99)).decide())).hasSize(1);
+        assertThat(commands(cloning.operation(justFailed(TaskKind.CLONE, 99)).decide())).isEmpty();
+        assertThat(commands(cloning.operation(failed(TaskKind.CLONE, 99)).decide())).hasSize(1);
     }
 
     @Test

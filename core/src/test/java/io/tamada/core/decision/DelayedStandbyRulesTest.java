@@ -6,10 +6,10 @@ import static io.tamada.core.Facts.ago;
 import static io.tamada.core.Facts.answering;
 import static io.tamada.core.Facts.config;
 import static io.tamada.core.Facts.down;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.notStreaming;
 import static io.tamada.core.Facts.replaying;
 import static io.tamada.core.Facts.replayingOwn;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.decision.Plan.commands;
 import static io.tamada.core.decision.RejoinRulesTest.watching;
@@ -19,11 +19,11 @@ import io.tamada.core.Scene;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.ReplayWait;
-import io.tamada.core.rejoin.Lag;
 import io.tamada.core.rejoin.RejoinState;
+import io.tamada.core.rejoin.StandbyLag;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.List;
@@ -38,10 +38,11 @@ class DelayedStandbyRulesTest {
     private static final List<ReplayWait> WAITS =
             List.of(ReplayWait.APPLY_DELAY, ReplayWait.PAUSE, ReplayWait.RECOVERY_CONFLICT);
     private static final ServerStatus DISCONNECTED = notStreaming(AT_B, 1, 4000);
-    private static final Trouble WAL_REMOVED = new Trouble(Trouble.Kind.WAL_REMOVED, "removed");
+    private static final RecoveryProblem WAL_REMOVED =
+            new RecoveryProblem(RecoveryProblem.ProblemKind.WAL_REMOVED, "removed");
 
-    private static RecoveryProgress progress(Duration delay, @Nullable Trouble trouble) {
-        return new RecoveryProgress(7, false, false, trouble, null, null, delay);
+    private static RecoveryProgress progress(Duration delay, @Nullable RecoveryProblem problem) {
+        return new RecoveryProgress(7, false, false, problem, null, null, delay);
     }
 
     private static RejoinState track(RejoinState before, ServerStatus status, Monotonic at) {
@@ -52,15 +53,17 @@ class DelayedStandbyRulesTest {
     @Test
     void aStandbyWhoseReplayWaitsOnPurposeIsLeftAlone() {
         RejoinState overdue =
-                watching(RejoinTracker.RECEIPT, 900).withStalls(2).withLag(new Lag(1000, ago(900)));
+                watching(RejoinTracker.RECEIPT, 900)
+                        .withStalls(2)
+                        .withLag(new StandbyLag(1000, ago(900)));
         for (ReplayWait wait : WAITS) {
             for (ServerStatus status : List.of(DISCONNECTED, replayingOwn(DISCONNECTED))) {
-                for (Trouble trouble : new Trouble[] {null, WAL_REMOVED}) {
+                for (RecoveryProblem problem : new RecoveryProblem[] {null, WAL_REMOVED}) {
                     Decision decision =
                             Scene.following()
                                     .config(config().rejoin(true, 100, 60))
                                     .process(answering(status.withReplayWait(wait)))
-                                    .recoveryProgress(progress(Duration.ZERO, trouble))
+                                    .recoveryProgress(progress(Duration.ZERO, problem))
                                     .rejoinState(overdue)
                                     .decide();
                     assertThat(decision.rule()).isEqualTo(RuleId.FOLLOWING);
@@ -116,7 +119,7 @@ class DelayedStandbyRulesTest {
     void aDelayedStandbyThatCannotBeQueriedGetsItsDelayInAdditionToTheTimeout() {
         Scene scene =
                 Scene.following()
-                        .process(silent())
+                        .process(notAnswering())
                         .recoveryProgress(progress(Duration.ofHours(1), null));
         assertThat(scene.rejoinState(watching(RejoinTracker.START, 3899)).decide().rule())
                 .isEqualTo(RuleId.STANDBY_NOT_READY);

@@ -38,8 +38,8 @@ class DeletedLeaderKeyTest {
                     timeline(1),
                     0,
                     "{}",
-                    new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                    ClusterRecord.Said.NOTHING);
+                    new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                    ClusterRecord.LastLeaderState.EMPTY);
 
     private static Scene leaderless(Monotonic since, Member other) {
         return Scene.leaderless()
@@ -54,7 +54,7 @@ class DeletedLeaderKeyTest {
                                 null,
                                 null,
                                 null,
-                                LocalKnowledge.Doubt.NONE));
+                                LocalKnowledge.StaleDcsSuspicion.NONE));
     }
 
     private static Member b(MemberState state, MemberRole role) {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.lease.LeaderLease;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StandbyNames;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,7 +23,7 @@ class EveryDecisionIsSafeTest {
 
     private static final int STEP_LENGTH = 60;
     private static final PostgresCommand BEHIND_THE_GATE =
-            new PostgresCommand.SetSynchronousStandbys(StandbyNames.NONE, ClientGate.SHUT);
+            new PostgresCommand.SetSynchronousStandbys(StandbyNames.NONE, ClientAdmission.SHUT);
 
     @Test
     void everyCombinationHasASafeDecision() {
@@ -40,7 +40,7 @@ class EveryDecisionIsSafeTest {
                     if (violation != null) {
                         violations.computeIfAbsent(
                                 violation + " (" + decision.rule() + ")",
-                                _ -> story(seen, decision));
+                                _ -> summary(seen, decision));
                     }
                 });
         assertThat(violations).isEmpty();
@@ -48,7 +48,7 @@ class EveryDecisionIsSafeTest {
         assertThat(reached).hasSizeGreaterThan(40);
     }
 
-    private static String story(Observation seen, Decision decision) {
+    private static String summary(Observation seen, Decision decision) {
         StringBuilder plan = new StringBuilder();
         for (Action step : decision.plan()) {
             String text = step.toString();
@@ -59,10 +59,10 @@ class EveryDecisionIsSafeTest {
                         plan,
                         seen.runMode(),
                         seen.lease(),
-                        seen.writes().unprovenRenewals(),
+                        seen.writes().unconfirmedRenewals(),
                         seen.holdsInitialization(),
                         seen.postgres().directory(),
-                        seen.postgres().operation(),
+                        seen.postgres().task(),
                         seen.view() == null ? "no view" : seen.view().initialization());
     }
 
@@ -130,7 +130,7 @@ class EveryDecisionIsSafeTest {
             return "only a vacant lease is acquired";
         }
         if (plan.has(Action.AdoptLease.class)
-                && !(seen.lease() instanceof LeaderLease.FormerLife)) {
+                && !(seen.lease() instanceof LeaderLease.PreviousRun)) {
             return "only the lease of a former life is adopted";
         }
         boolean unfenced = seen.fencing().whyMayNotLead() != null;
@@ -140,7 +140,7 @@ class EveryDecisionIsSafeTest {
         if (unfenced && !paused && plan.makesPrimary()) {
             return "who has lost a rung that is required for good makes no primary";
         }
-        boolean busy = seen.postgres().operation() instanceof Operation.Running;
+        boolean busy = seen.postgres().task() instanceof ServerTask.Running;
         if (unfenced && held && !paused && !busy && mayBePrimary && !plan.stopsOrEnds()) {
             return "a primary that has lost a rung that is required for good is stopped";
         }
@@ -181,17 +181,17 @@ class EveryDecisionIsSafeTest {
     private static boolean mustStop(Observation seen) {
         return switch (seen.lease()) {
             case LeaderLease.Held(var until) ->
-                    seen.writes().unprovenRenewals() > 0
+                    seen.writes().unconfirmedRenewals() > 0
                             && seen.now().isAtOrAfter(seen.timing().demoteBy(until));
             case LeaderLease.Unconfirmed(var until) ->
                     seen.now().isAtOrAfter(seen.timing().demoteBy(until));
             case LeaderLease.HeldByOther _ ->
                     !isForeign(seen) || seen.runMode() == RunMode.SHUT_DOWN;
             case LeaderLease.Unknown _ -> seen.memory().everRead();
-            case LeaderLease.FormerLife _ -> false;
+            case LeaderLease.PreviousRun _ -> false;
             case LeaderLease.Vacant _ ->
                     seen.postgres().process() instanceof ServerProcess.NotAnswering
-                            && !(seen.postgres().operation() instanceof Operation.Running)
+                            && !(seen.postgres().task() instanceof ServerTask.Running)
                             && !isForeign(seen);
         };
     }

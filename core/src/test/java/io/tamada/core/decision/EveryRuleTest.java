@@ -17,13 +17,13 @@ import static io.tamada.core.Facts.in;
 import static io.tamada.core.Facts.justFailed;
 import static io.tamada.core.Facts.lsn;
 import static io.tamada.core.Facts.member;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.notStreaming;
 import static io.tamada.core.Facts.primary;
 import static io.tamada.core.Facts.primaryData;
 import static io.tamada.core.Facts.primaryWithSlots;
 import static io.tamada.core.Facts.replica;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.standbyStatus;
 import static io.tamada.core.Facts.storageFails;
@@ -51,14 +51,14 @@ import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.Operation;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.rejoin.RejoinState;
-import io.tamada.core.slot.CopyMemory;
+import io.tamada.core.slot.SlotCopyMemory;
 import io.tamada.core.slot.SlotMemory;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
@@ -74,7 +74,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// compile.
 class EveryRuleTest {
 
-    private static final LeaderLease FORMER_LIFE = new LeaderLease.FormerLife();
+    private static final LeaderLease FORMER_LIFE = new LeaderLease.PreviousRun();
 
     @ParameterizedTest
     @EnumSource(RuleId.class)
@@ -88,7 +88,7 @@ class EveryRuleTest {
         for (RuleId rule : RuleId.values()) {
             assertThat(codes.add(rule.code())).as(rule.code()).isTrue();
             assertThat(rule.code()).matches("[A-Z][1-9][0-9]{2,3}");
-            assertThat(rule.sentence()).isNotBlank();
+            assertThat(rule.message()).isNotBlank();
         }
     }
 
@@ -101,26 +101,29 @@ class EveryRuleTest {
 
     static Scene sceneOf(RuleId rule) {
         return switch (rule) {
-            case STORE_AWAITED_AT_START -> Scene.storeSilent().process(down()).neverRead(ago(60));
+            case STORE_AWAITED_AT_START ->
+                    Scene.dcsUnreachable().process(down()).neverRead(ago(60));
             case STORE_SILENT_LEASE_GOOD ->
                     Scene.leading().storeAnswers(false).lease(new LeaderLease.Unconfirmed(in(25)));
             case STORE_SILENT_DEADLINE_REACHED ->
                     Scene.leading().storeAnswers(false).lease(new LeaderLease.Unconfirmed(in(9)));
             case STORE_SILENT_PRIMARY_WITHOUT_LEASE ->
                     Scene.leading().storeAnswers(false).lease(new LeaderLease.Unknown());
-            case STORE_SILENT_STANDBY_GOES_ON -> Scene.storeSilent();
-            case STORE_SILENT_START_READ_ONLY -> Scene.storeSilent().process(down());
+            case STORE_SILENT_STANDBY_GOES_ON -> Scene.dcsUnreachable();
+            case STORE_SILENT_START_READ_ONLY -> Scene.dcsUnreachable().process(down());
             case FAILSAFE_ASKS -> FailsafeRulesTest.silentLeader(null, null);
             case FAILSAFE_KEEPS -> FailsafeRulesTest.silentLeader(in(25), ago(1));
 
-            case RESTART_PREPARES -> OrderRulesTest.restarting(OrderProgress.Stage.ASKED);
-            case RESTART_STOPS -> OrderRulesTest.restarting(OrderProgress.Stage.STOPPING);
+            case RESTART_PREPARES ->
+                    ServerRequestRulesTest.restarting(ServerRequestProgress.RequestStage.REQUESTED);
+            case RESTART_STOPS ->
+                    ServerRequestRulesTest.restarting(ServerRequestProgress.RequestStage.STOPPING);
             case RESTART_STARTS ->
-                    OrderRulesTest.restarting(OrderProgress.Stage.STOPPED)
+                    ServerRequestRulesTest.restarting(ServerRequestProgress.RequestStage.STOPPED)
                             .process(down())
                             .config(config().pause());
-            case REINITIALIZE_STOPS -> OrderRulesTest.reinitializing(false);
-            case REINITIALIZES -> OrderRulesTest.reinitializing(false).process(down());
+            case REINITIALIZE_STOPS -> ServerRequestRulesTest.reinitializing(false);
+            case REINITIALIZES -> ServerRequestRulesTest.reinitializing(false).process(down());
             case COPY_WITHOUT_LEADER ->
                     sceneOf(RuleId.CLONE_AWAITS_LEADER).config(config().copiesWithoutLeader());
             case PAUSE_ENDS -> PauseEndRulesTest.over(Scene.leading(), 0);
@@ -128,13 +131,14 @@ class EveryRuleTest {
             case PAUSED_STANDBY_STARTS ->
                     Scene.following()
                             .process(down())
-                            .operation(new Operation.Succeeded(Operation.Kind.CLONE, ago(1)))
+                            .operation(new ServerTask.Succeeded(ServerTask.TaskKind.CLONE, ago(1)))
                             .config(config().pause());
 
             case STANDBY_LEADER_FOLLOWS ->
                     StandbyClusterRulesTest.leading()
                             .recoveryProgress(
-                                    StandbyClusterRulesTest.beside(RecoveryProgress.Remote.UNTOLD));
+                                    StandbyClusterRulesTest.beside(
+                                            RecoveryProgress.RemotePrimary.UNKNOWN_TIMELINE));
             case STANDBY_LEADER ->
                     StandbyClusterRulesTest.leading()
                             .process(answering(Facts.streamingFrom(Facts.REMOTE, 1, 5000)));
@@ -155,17 +159,18 @@ class EveryRuleTest {
                     sceneOf(RuleId.FOLLOW_NEW_LEADER).config(config().pause());
             case PAUSED_PRIMARY_RECLAIMS -> Scene.primaryWithoutLease().config(config().pause());
 
-            case OPERATION_RUNNING -> Scene.rejoining().operation(running(Kind.START_AS_STANDBY));
+            case OPERATION_RUNNING ->
+                    Scene.rejoining().operation(running(TaskKind.START_AS_STANDBY));
             case OPERATION_RUNNING_AS_LEADER ->
-                    Scene.leading().process(down()).operation(running(Kind.START_AS_PRIMARY));
+                    Scene.leading().process(down()).operation(running(TaskKind.START_AS_PRIMARY));
             case OPERATION_AGAINST_LOST_LEASE ->
-                    Scene.leaderless().operation(running(Kind.PROMOTE));
-            case OPERATION_STOP_HANGS -> OperationRulesTest.stopping(60);
+                    Scene.leaderless().operation(running(TaskKind.PROMOTE));
+            case OPERATION_STOP_HANGS -> ServerTaskRulesTest.stopping(60);
 
             case BOOTSTRAP_CLAIM -> Scene.empty();
             case BOOTSTRAP_INITDB -> Scene.empty().holdsInitialization();
             case BOOTSTRAP_FAILED ->
-                    Scene.empty().holdsInitialization().operation(justFailed(Kind.INITDB, 2));
+                    Scene.empty().holdsInitialization().operation(justFailed(TaskKind.INITDB, 2));
             case BOOTSTRAP_TAKE_LEASE ->
                     Scene.empty()
                             .holdsInitialization()
@@ -173,7 +178,7 @@ class EveryRuleTest {
             case BOOTSTRAP_START -> Scene.leading().holdsInitialization().process(down());
             case BOOTSTRAP_PROVISION -> Scene.leading().holdsInitialization();
             case BOOTSTRAP_COMPLETE ->
-                    Scene.leading().holdsInitialization().operation(succeeded(Kind.PROVISION));
+                    Scene.leading().holdsInitialization().operation(succeeded(TaskKind.PROVISION));
             case BOOTSTRAP_AWAITED ->
                     Scene.empty().initialization(new Initialization.InProgress(7));
             case CLONE_FROM_LEADER ->
@@ -205,21 +210,21 @@ class EveryRuleTest {
                             .directory(primaryData(ControlState.SHUT_DOWN, 1, 1500));
             case OPERATION_STALLED ->
                     Scene.rejoining()
-                            .operation(running(Kind.CLONE))
+                            .operation(running(TaskKind.CLONE))
                             .rejoinState(RejoinRulesTest.watching("a clone", 300));
             case REWIND_SPENT ->
-                    sceneOf(RuleId.REWIND_NEEDED).operation(justFailed(Kind.REWIND, 3));
+                    sceneOf(RuleId.REWIND_NEEDED).operation(justFailed(TaskKind.REWIND, 3));
             case RECLONE_STANDBY ->
                     Scene.rejoining()
                             .directory(standbyData(1, 4000))
                             .recoveryProgress(RejoinRulesTest.gone())
-                            .rejoinState(RejoinState.NONE.withHopeless("it gets no further"));
+                            .rejoinState(RejoinState.NONE.withUnrecoverable("it gets no further"));
             case RECLONE_WAITS -> sceneOf(RuleId.RECLONE_STANDBY).rebuilding(C);
             case RECLONE_NOT_ALLOWED ->
                     sceneOf(RuleId.RECLONE_STANDBY)
                             .recoveryProgress(RecoveryProgress.UNKNOWN)
-                            .operation(justFailed(Kind.START_AS_STANDBY, 3));
-            case START_FAILS -> Scene.rejoining().operation(failed(Kind.START_AS_STANDBY, 3));
+                            .operation(justFailed(TaskKind.START_AS_STANDBY, 3));
+            case START_FAILS -> Scene.rejoining().operation(failed(TaskKind.START_AS_STANDBY, 3));
             case REWIND_NOT_ALLOWED -> sceneOf(RuleId.REWIND_NEEDED).config(config());
             case RECLONE_DIVERGED ->
                     sceneOf(RuleId.REWIND_NEEDED).config(config().removeOnDivergence());
@@ -236,23 +241,23 @@ class EveryRuleTest {
 
             case LEADER_STEADY -> Scene.leading();
             case LEADER_PROMOTES -> Scene.leading().process(answering(standbyStatus(1, 5000)));
-            case LEADER_SHUT -> Scene.leading().shutSince(ago(31));
-            case LEADER_SERVER_SILENT -> Scene.leading().process(silent());
+            case LEADER_SHUT -> Scene.leading().refusingSince(ago(31));
+            case LEADER_SERVER_SILENT -> Scene.leading().process(notAnswering());
             case LEADER_CANNOT_PROMOTE ->
                     Scene.leading()
                             .process(answering(standbyStatus(1, 5000)))
-                            .operation(failed(Kind.PROMOTE, 3));
-            case LEADER_ADOPTS_FORMER_LIFE -> Scene.leading().lease(new LeaderLease.FormerLife());
+                            .operation(failed(TaskKind.PROMOTE, 3));
+            case LEADER_ADOPTS_FORMER_LIFE -> Scene.leading().lease(new LeaderLease.PreviousRun());
             case LEADER_TOO_LATE ->
-                    Scene.leading().lease(new LeaderLease.Held(in(9))).unprovenRenewals(1);
+                    Scene.leading().lease(new LeaderLease.Held(in(9))).unconfirmedRenewals(1);
             case LEADER_UNFENCED_STOPS -> Scene.leading().fencing(guardMissing(ago(11)));
             case LEADER_UNFENCED_HANDS_OVER ->
                     Scene.leading().process(down()).fencing(guardMissing(ago(11)));
             case LEADER_STORAGE_FAILS -> Scene.leading().storage(storageHangs(30));
             case LEADER_STORAGE_STOP_HANGS ->
                     Scene.leading()
-                            .process(silent())
-                            .operation(running(Kind.STOP))
+                            .process(notAnswering())
+                            .operation(running(TaskKind.STOP))
                             .storage(storageHangs(32));
             case LEADER_STORAGE_HANDS_OVER ->
                     Scene.leading().process(down()).storage(storageFails(2));
@@ -294,18 +299,18 @@ class EveryRuleTest {
                             .synchronous(settled("b", 5000));
             case SYNC_RESTARTS -> synchronous(SyncFacts.primary("b")).process(down());
 
-            case SYNC_SERVER_DIED -> HandOverRulesTest.died();
-            case RACE_LEFT_TO_OTHERS -> HandOverRulesTest.handedOver();
+            case SYNC_SERVER_DIED -> StepDownRulesTest.died();
+            case RACE_LEFT_TO_OTHERS -> StepDownRulesTest.steppedDown();
             case RACE_WON_BY_RIGHT -> Scene.leaderless();
             case RACE_PRIMARY_CONTINUES -> Scene.primaryWithoutLease();
             case RACE_NOT_OURS -> Scene.leaderless().tags(tags("nofailover", true));
             case RACE_OUTDATED_PRIMARY -> Scene.primaryWithoutLease().history(historyTo(2));
-            case RACE_SERVER_NOT_READY -> Scene.leaderless().process(silent());
+            case RACE_SERVER_NOT_READY -> Scene.leaderless().process(notAnswering());
             case RACE_CONSENTED -> FailsafeRulesTest.consented(in(5));
             case RACE_CONSENT_ENDS -> FailsafeRulesTest.keptWithoutKey(in(5));
-            case RACE_STORE_DOUBTED -> StoreDoubtRulesTest.wiped(ago(1));
-            case LEADER_KEY_DOUBTED -> StoreDoubtRulesTest.outdated(ago(1)).lease(FORMER_LIFE);
-            case CLUSTER_RECORDED -> StoreDoubtRulesTest.withoutData();
+            case RACE_STORE_DOUBTED -> StaleDcsRulesTest.wiped(ago(1));
+            case LEADER_KEY_DOUBTED -> StaleDcsRulesTest.outdated(ago(1)).lease(FORMER_LIFE);
+            case CLUSTER_RECORDED -> StaleDcsRulesTest.withoutData();
             case RACE_UNFENCED -> Scene.leaderless().fencing(guardMissing(ago(1)));
 
             case FOLLOWING -> Scene.following();
@@ -316,7 +321,7 @@ class EveryRuleTest {
                             .members(member(B, MemberState.RUNNING, MemberRole.PRIMARY, 2))
                             .history(historyTo(2))
                             .process(answering(standbyStatus(1, 1001)));
-            case STANDBY_NOT_READY -> Scene.following().process(silent());
+            case STANDBY_NOT_READY -> Scene.following().process(notAnswering());
             case LEADER_NOT_READY ->
                     Scene.following()
                             .members(member(B, MemberState.STARTING, MemberRole.REPLICA, 1));
@@ -337,7 +342,7 @@ class EveryRuleTest {
                     RejoinRulesTest.thirsty(new RecoveryProgress(1, false, false, null), 300);
             case NAME_TAKEN ->
                     Scene.leading()
-                            .lease(new LeaderLease.FormerLife())
+                            .lease(new LeaderLease.PreviousRun())
                             .members(withIdentity(primary(A), "another installation"));
 
             case SLOT_UNKNOWN -> withSlot(idleSlot(1)).slots(slotMemory("none"));
@@ -364,10 +369,10 @@ class EveryRuleTest {
                         .config(config().slots(feed()));
             }
             case SLOT_UNSAFE -> {
-                TreeMap<String, CopyMemory.Awaited> doubt = new TreeMap<>();
-                doubt.put("feed", new CopyMemory.Awaited(null));
-                CopyMemory copies =
-                        new CopyMemory(null, "", new TreeSet<>(), new TreeMap<>(), doubt);
+                TreeMap<String, SlotCopyMemory.Awaited> doubt = new TreeMap<>();
+                doubt.put("feed", new SlotCopyMemory.Awaited(null));
+                SlotCopyMemory copies =
+                        new SlotCopyMemory(null, "", new TreeSet<>(), new TreeMap<>(), doubt);
                 yield withSlot(logicalSlot())
                         .config(config().slots(feed()))
                         .slots(
@@ -397,7 +402,7 @@ class EveryRuleTest {
             }
 
             case SHUTDOWN_STOPS_SERVER -> Scene.leading().runMode(RunMode.SHUT_DOWN);
-            case SHUTDOWN_STOP_HANGS -> OperationRulesTest.stopping(60).runMode(RunMode.SHUT_DOWN);
+            case SHUTDOWN_STOP_HANGS -> ServerTaskRulesTest.stopping(60).runMode(RunMode.SHUT_DOWN);
             case SHUTDOWN_HANDS_OVER -> Scene.leading().process(down()).runMode(RunMode.SHUT_DOWN);
             case SHUTDOWN_COMPLETE -> Scene.rejoining().runMode(RunMode.SHUT_DOWN);
             case SHUTDOWN_IN_PAUSE ->
@@ -439,7 +444,7 @@ class EveryRuleTest {
                 new TreeMap<>(),
                 new TreeSet<>(List.of(expired)),
                 idle,
-                CopyMemory.NONE);
+                SlotCopyMemory.NONE);
     }
 
     /// A permanent logical slot.

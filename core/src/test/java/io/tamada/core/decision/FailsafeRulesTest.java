@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Facts;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.ClusterRecord;
-import io.tamada.core.failsafe.FailsafeBoard.Promise;
+import io.tamada.core.failsafe.FailsafeState.Acknowledgement;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.PostgresCommand;
@@ -50,14 +50,14 @@ class FailsafeRulesTest {
                 .failsafeKey(A, B)
                 .knowledge(
                         new LocalKnowledge(
-                                new Promise(B, until),
+                                new Acknowledgement(B, until),
                                 null,
                                 null,
                                 new TreeMap<>(),
                                 null,
                                 null,
                                 null,
-                                LocalKnowledge.Doubt.NONE));
+                                LocalKnowledge.StaleDcsSuspicion.NONE));
     }
 
     static Scene keptWithoutKey(Monotonic keptUntil) {
@@ -77,7 +77,7 @@ class FailsafeRulesTest {
                 refusal,
                 keptUntil,
                 since,
-                LocalKnowledge.Doubt.NONE);
+                LocalKnowledge.StaleDcsSuspicion.NONE);
     }
 
     private static LocalKnowledge barred(@Nullable MemberName lastLeader) {
@@ -90,10 +90,17 @@ class FailsafeRulesTest {
                         timeline(1),
                         0,
                         null,
-                        new ClusterRecord.Failsafe(true, Duration.ofSeconds(30)),
-                        ClusterRecord.Said.NOTHING);
+                        new ClusterRecord.RecordedFailsafe(true, Duration.ofSeconds(30)),
+                        ClusterRecord.LastLeaderState.EMPTY);
         return new LocalKnowledge(
-                null, in(10), record, new TreeMap<>(), null, null, null, LocalKnowledge.Doubt.NONE);
+                null,
+                in(10),
+                record,
+                new TreeMap<>(),
+                null,
+                null,
+                null,
+                LocalKnowledge.StaleDcsSuspicion.NONE);
     }
 
     private static Action.@Nullable AskFailsafe asks(Decision decision) {
@@ -130,14 +137,14 @@ class FailsafeRulesTest {
         LocalKnowledge asking = silentLeader(in(25), ago(1)).observation().knowledge();
         LocalKnowledge knowledge =
                 new LocalKnowledge(
-                        asking.promise(),
+                        asking.acknowledgement(),
                         asking.barredUntil(),
                         asking.record(),
                         asking.voters(),
                         asking.refusal(),
                         asking.keptUntil(),
                         asking.leaderSince(),
-                        asking.doubt(),
+                        asking.suspicion(),
                         told);
         Decision decision =
                 silentLeader(in(25), ago(1))
@@ -188,7 +195,7 @@ class FailsafeRulesTest {
                         .failsafeKey(A, B, C)
                         .knowledge(leader(null, null, ago(8)));
         assertThat(asks(unproven.decide())).isNull();
-        assertThat(unproven.unprovenRenewals(1).decide().plan().getFirst())
+        assertThat(unproven.unconfirmedRenewals(1).decide().plan().getFirst())
                 .isInstanceOf(Action.AskFailsafe.class);
     }
 
@@ -240,17 +247,17 @@ class FailsafeRulesTest {
                                 null,
                                 null,
                                 null,
-                                LocalKnowledge.Doubt.NONE));
+                                LocalKnowledge.StaleDcsSuspicion.NONE));
         assertThat(later.decide().rule()).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
     }
 
     @Test
     void aStandbyTakesNoKeyOfAFormerLifeBackThatItMayHaveWonAfterItsConsent() {
-        Scene standby = Scene.following().lease(new LeaderLease.FormerLife()).knowledge(barred(B));
+        Scene standby = Scene.following().lease(new LeaderLease.PreviousRun()).knowledge(barred(B));
         assertThat(standby.decide().rule()).isEqualTo(RuleId.RACE_CONSENTED);
         assertThat(standby.knowledge(barred(A)).decide().rule())
                 .isEqualTo(RuleId.LEADER_ADOPTS_FORMER_LIFE);
-        Scene primary = Scene.leading().lease(new LeaderLease.FormerLife()).knowledge(barred(B));
+        Scene primary = Scene.leading().lease(new LeaderLease.PreviousRun()).knowledge(barred(B));
         assertThat(primary.decide().rule()).isEqualTo(RuleId.LEADER_ADOPTS_FORMER_LIFE);
     }
 

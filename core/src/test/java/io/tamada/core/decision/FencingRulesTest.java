@@ -14,8 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StopMode;
@@ -47,7 +47,8 @@ class FencingRulesTest {
     void aGuardThatIsNotRequiredKeepsNobodyFromLeading() {
         FencingStatus status =
                 new FencingStatus(
-                        Rung.unavailable(Mode.AUTOMATIC, "no program", ago(100)), Rung.OFF);
+                        Layer.unavailable(FencingMode.AUTOMATIC, "no program", ago(100)),
+                        Layer.OFF);
         assertThat(Scene.leaderless().fencing(status).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
         assertThat(Scene.leading().fencing(status).decide().rule()).isEqualTo(RuleId.LEADER_STEADY);
@@ -57,7 +58,8 @@ class FencingRulesTest {
     void aWatchdogThatIsRequiredCountsAsTheGuardDoes() {
         FencingStatus status =
                 new FencingStatus(
-                        Rung.OFF, Rung.unavailable(Mode.REQUIRED, "no /dev/watchdog", ago(11)));
+                        Layer.OFF,
+                        Layer.unavailable(FencingMode.REQUIRED, "no /dev/watchdog", ago(11)));
         assertThat(Scene.leaderless().fencing(status).decide().because())
                 .isEqualTo("watchdog is required and not there: no /dev/watchdog");
         assertThat(Scene.leading().fencing(status).decide().rule())

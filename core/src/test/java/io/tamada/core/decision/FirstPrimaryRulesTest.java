@@ -23,10 +23,10 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.lease.LeaderLease;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ControlState;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.StopMode;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class FirstPrimaryRulesTest {
 
     private static final PostgresCommand BEHIND_THE_GATE =
-            new PostgresCommand.SetSynchronousStandbys(StandbyNames.NONE, ClientGate.SHUT);
+            new PostgresCommand.SetSynchronousStandbys(StandbyNames.NONE, ClientAdmission.SHUT);
     private static final PostgresCommand START = new PostgresCommand.StartAsPrimary();
     private static final Action COMPLETE = new Action.CompleteInitialization(SYSTEM);
     private static final Action PROVISION = new Action.Instance(new PostgresCommand.Provision());
@@ -63,7 +63,7 @@ class FirstPrimaryRulesTest {
         assertThat(commands(scene.decide())).containsExactly(BEHIND_THE_GATE, START);
         scene.process(answering(primaryStatus(1, 200)));
         assertThat(commands(scene.decide())).containsExactly(new PostgresCommand.Provision());
-        scene.operation(succeeded(Kind.PROVISION)).noConfigInStore();
+        scene.operation(succeeded(TaskKind.PROVISION)).noConfigInStore();
         assertThat(scene.decide().plan())
                 .containsSequence(new Action.RenewLease(), new Action.CreateConfig(), COMPLETE);
     }
@@ -75,7 +75,7 @@ class FirstPrimaryRulesTest {
         assertThat(commands(decision))
                 .contains(
                         new PostgresCommand.SetSynchronousStandbys(
-                                StandbyNames.NONE, ClientGate.OPEN));
+                                StandbyNames.NONE, ClientAdmission.OPEN));
         assertThat(leadingWithoutKey().process(answering(gated(""))).decide().rule())
                 .isEqualTo(RuleId.BOOTSTRAP_COMPLETE);
     }
@@ -90,7 +90,7 @@ class FirstPrimaryRulesTest {
     @Test
     void whatInitdbHasMadeIsNotStartedWhileTheStoreIsSilent() {
         Scene scene =
-                Scene.storeSilent()
+                Scene.dcsUnreachable()
                         .directory(primaryData(ControlState.SHUT_DOWN, 1, 100))
                         .process(down());
         assertThat(commands(scene.decide())).hasSize(1);
@@ -131,9 +131,9 @@ class FirstPrimaryRulesTest {
 
     @Test
     void rolesThatCouldNotBeMadeAreTriedAgainLater() {
-        assertThat(Scene.leading().operation(justFailed(Kind.PROVISION, 2)).decide().plan())
+        assertThat(Scene.leading().operation(justFailed(TaskKind.PROVISION, 2)).decide().plan())
                 .doesNotContain(PROVISION);
-        assertThat(Scene.leading().operation(failed(Kind.PROVISION, 1)).decide().plan())
+        assertThat(Scene.leading().operation(failed(TaskKind.PROVISION, 1)).decide().plan())
                 .contains(PROVISION)
                 .doesNotHaveAnyElementsOfTypes(Action.Exit.class);
     }
@@ -148,7 +148,7 @@ class FirstPrimaryRulesTest {
                         .initialization(new Initialization.InProgress(7));
         assertThat(scene.decide().because()).contains("the cluster is not complete yet");
         assertThat(commands(scene.decide())).isEmpty();
-        scene.operation(succeeded(Kind.PROVISION));
+        scene.operation(succeeded(TaskKind.PROVISION));
         assertThat(scene.decide().plan()).contains(COMPLETE);
         assertThat(commands(scene.decide())).isEmpty();
     }

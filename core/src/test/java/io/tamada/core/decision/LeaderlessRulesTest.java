@@ -7,8 +7,8 @@ import static io.tamada.core.Facts.down;
 import static io.tamada.core.Facts.historyTo;
 import static io.tamada.core.Facts.in;
 import static io.tamada.core.Facts.justFailed;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.primaryData;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.decision.Plan.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,8 +16,8 @@ import io.tamada.core.Scene;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import org.junit.jupiter.api.Test;
 
@@ -34,12 +34,12 @@ class LeaderlessRulesTest {
 
     @Test
     void aSilentServerThatMayBeAPrimaryIsStoppedUnderAVacantLease() {
-        Scene silent = Scene.primaryWithoutLease().process(silent());
+        Scene silent = Scene.primaryWithoutLease().process(notAnswering());
         PostgresCommand stop = new PostgresCommand.Stop(StopMode.IMMEDIATE);
         assertThat(commands(silent.decide())).containsExactly(stop);
         assertThat(commands(silent.initialization(new Initialization.InProgress(1)).decide()))
                 .containsExactly(stop);
-        assertThat(commands(Scene.leaderless().process(silent()).decide())).isEmpty();
+        assertThat(commands(Scene.leaderless().process(notAnswering()).decide())).isEmpty();
     }
 
     @Test
@@ -96,7 +96,7 @@ class LeaderlessRulesTest {
                         .directory(primaryData(ControlState.SHUT_DOWN, 1, 100));
         assertThat(commands(stopped.decide()))
                 .containsExactly(new PostgresCommand.StartAsStandby(null));
-        assertThat(commands(stopped.operation(justFailed(Kind.START_AS_STANDBY, 3)).decide()))
+        assertThat(commands(stopped.operation(justFailed(TaskKind.START_AS_STANDBY, 3)).decide()))
                 .isEmpty();
     }
 

@@ -12,6 +12,7 @@ import static io.tamada.core.Facts.historyTo;
 import static io.tamada.core.Facts.in;
 import static io.tamada.core.Facts.justFailed;
 import static io.tamada.core.Facts.lsn;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.primary;
 import static io.tamada.core.Facts.primaryBeforeCheckpoint;
 import static io.tamada.core.Facts.primaryData;
@@ -19,7 +20,6 @@ import static io.tamada.core.Facts.primaryStatus;
 import static io.tamada.core.Facts.replaying;
 import static io.tamada.core.Facts.replica;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.standbyStatus;
 import static io.tamada.core.Facts.succeeded;
@@ -36,9 +36,9 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -53,11 +53,11 @@ class LeaseHolderRulesTest {
 
     @Test
     void aPrimaryThatLetsNobodyNewInForATtlIsEnded() {
-        Scene scene = Scene.leading().shutSince(ago(29));
+        Scene scene = Scene.leading().refusingSince(ago(29));
         assertThat(scene.decide().rule()).isEqualTo(RuleId.LEADER_STEADY);
         assertThat(scene.decide().nextTick()).isEqualTo(Duration.ofSeconds(1));
 
-        Decision decision = scene.shutSince(ago(30)).decide();
+        Decision decision = scene.refusingSince(ago(30)).decide();
 
         assertThat(decision.rule()).isEqualTo(RuleId.LEADER_SHUT);
         assertThat(commands(decision)).containsExactly(STOP_NOW);
@@ -69,7 +69,7 @@ class LeaseHolderRulesTest {
                 List.of(
                         Scene.leading(),
                         Scene.leading().process(down()),
-                        Scene.leading().process(silent()),
+                        Scene.leading().process(notAnswering()),
                         Scene.leading().process(answering(standbyStatus(1, 1))))) {
             assertThat(scene.decide().plan().getFirst()).isEqualTo(new Action.RenewLease());
         }
@@ -134,8 +134,8 @@ class LeaseHolderRulesTest {
                         timeline(2),
                         1,
                         null,
-                        new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                        new ClusterRecord.Said(lsn(5000), null, timeline(3)));
+                        new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                        new ClusterRecord.LastLeaderState(lsn(5000), null, timeline(3)));
         Scene standby =
                 Scene.leading()
                         .process(answering(standbyStatus(2, 5000)))
@@ -148,7 +148,7 @@ class LeaseHolderRulesTest {
                                         null,
                                         null,
                                         null,
-                                        LocalKnowledge.Doubt.NONE));
+                                        LocalKnowledge.StaleDcsSuspicion.NONE));
         assertThat(commands(standby.decide()))
                 .containsExactly(new PostgresCommand.Promote(new Timeline(4)));
     }
@@ -156,9 +156,9 @@ class LeaseHolderRulesTest {
     @Test
     void aFailedPromotionPausesBeforeTheNextAttemptWhileThereIsWalToReplay() {
         Scene standby = Scene.leading().process(answering(replaying(1, 5000)));
-        assertThat(commands(standby.operation(failed(Kind.PROMOTE, 2)).decide()))
+        assertThat(commands(standby.operation(failed(TaskKind.PROMOTE, 2)).decide()))
                 .containsExactly(new PostgresCommand.Promote(new Timeline(2)));
-        assertThat(commands(standby.operation(justFailed(Kind.PROMOTE, 2)).decide())).isEmpty();
+        assertThat(commands(standby.operation(justFailed(TaskKind.PROMOTE, 2)).decide())).isEmpty();
     }
 
     /// What was asked of the server stays with it: it may come true at any time.
@@ -167,7 +167,7 @@ class LeaseHolderRulesTest {
         Scene standby =
                 Scene.leading()
                         .process(answering(replaying(1, 5000)))
-                        .operation(justFailed(Kind.PROMOTE, 3));
+                        .operation(justFailed(TaskKind.PROMOTE, 3));
         assertThat(standby.observation().postgres().mayBePrimary()).isTrue();
         Decision decision = standby.decide();
         assertThat(decision.rule()).isEqualTo(RuleId.LEADER_CANNOT_PROMOTE);
@@ -190,7 +190,7 @@ class LeaseHolderRulesTest {
                 Scene.leading()
                         .members(replica(A))
                         .process(answering(standbyStatus(1, 5000)))
-                        .operation(justFailed(Kind.PROMOTE, 1));
+                        .operation(justFailed(TaskKind.PROMOTE, 1));
         assertThat(commands(alone.decide()))
                 .containsExactly(new PostgresCommand.Stop(StopMode.IMMEDIATE));
         assertThat(
@@ -209,7 +209,7 @@ class LeaseHolderRulesTest {
         Decision deposed =
                 Scene.following()
                         .process(answering(standbyStatus(1, 5000)))
-                        .operation(justFailed(Kind.PROMOTE, 1))
+                        .operation(justFailed(TaskKind.PROMOTE, 1))
                         .decide();
         assertThat(deposed.rule()).isEqualTo(RuleId.DEPOSED_PRIMARY_STOPS);
     }
@@ -218,10 +218,10 @@ class LeaseHolderRulesTest {
     void aScriptThatForbidsThePromotionCostsTheLeaseAlsoWhereNobodyElseCouldLead() {
         Scene alone =
                 Scene.leading().members(replica(A)).process(answering(standbyStatus(1, 5000)));
-        Decision decision = alone.operation(justFailed(Kind.PRE_PROMOTE, 1)).decide();
+        Decision decision = alone.operation(justFailed(TaskKind.PRE_PROMOTE, 1)).decide();
         assertThat(decision.rule()).isEqualTo(RuleId.LEADER_CANNOT_PROMOTE);
         assertThat(decision.plan()).singleElement().isInstanceOf(Action.ReleaseLease.class);
-        assertThat(commands(alone.operation(failed(Kind.PRE_PROMOTE, 1)).decide()))
+        assertThat(commands(alone.operation(failed(TaskKind.PRE_PROMOTE, 1)).decide()))
                 .as("an hour later it is asked again")
                 .containsExactly(new PostgresCommand.Promote(new Timeline(2)));
     }
@@ -232,7 +232,7 @@ class LeaseHolderRulesTest {
                 Scene.leading()
                         .members(replica(A))
                         .process(answering(replaying(1, 5000)))
-                        .operation(failed(Kind.PROMOTE, 9));
+                        .operation(failed(TaskKind.PROMOTE, 9));
         assertThat(alone.decide().rule()).isEqualTo(RuleId.LEADER_PROMOTES);
     }
 
@@ -248,9 +248,9 @@ class LeaseHolderRulesTest {
     @Test
     void aPrimaryThatEndsAtEachStartHandsOverWhereSomebodyCanLead() {
         Scene scene = Scene.leading().process(down()).primaryDownSince(ago(1));
-        assertThat(scene.operation(failed(Kind.START_AS_PRIMARY, 1)).decide().rule())
+        assertThat(scene.operation(failed(TaskKind.START_AS_PRIMARY, 1)).decide().rule())
                 .isEqualTo(RuleId.LEADER_RESTART_IN_PLACE);
-        assertThat(scene.operation(failed(Kind.START_AS_PRIMARY, 2)).decide().rule())
+        assertThat(scene.operation(failed(TaskKind.START_AS_PRIMARY, 2)).decide().rule())
                 .isEqualTo(RuleId.LEADER_HANDS_OVER);
         assertThat(scene.members(replica(A)).decide().rule())
                 .isEqualTo(RuleId.LEADER_RESTART_IN_PLACE);
@@ -258,7 +258,8 @@ class LeaseHolderRulesTest {
 
     @Test
     void aStartTimeoutOfZeroDoesNotStopAServerThatMissedOneAnswer() {
-        Scene scene = Scene.leading().config(config().primaryStartTimeout(0)).process(silent());
+        Scene scene =
+                Scene.leading().config(config().primaryStartTimeout(0)).process(notAnswering());
         assertThat(scene.primaryDownSince(ago(1)).decide().rule())
                 .isEqualTo(RuleId.LEADER_SERVER_SILENT);
     }
@@ -272,10 +273,10 @@ class LeaseHolderRulesTest {
 
     @Test
     void aStartThatNeverEndsIsStoppedAndHandedOver() {
-        for (Kind kind : List.of(Kind.START_AS_PRIMARY, Kind.START_AS_STANDBY)) {
+        for (TaskKind kind : List.of(TaskKind.START_AS_PRIMARY, TaskKind.START_AS_STANDBY)) {
             Decision decision =
                     Scene.leading()
-                            .process(silent())
+                            .process(notAnswering())
                             .operation(running(kind))
                             .primaryDownSince(ago(301))
                             .decide();
@@ -372,9 +373,9 @@ class LeaseHolderRulesTest {
         Scene repaired =
                 Scene.leading()
                         .initialization(new Initialization.Absent())
-                        .operation(succeeded(Kind.PROVISION));
+                        .operation(succeeded(TaskKind.PROVISION));
         assertThat(repaired.decide().plan()).contains(new Action.CompleteInitialization(SYSTEM));
-        Decision failed = repaired.operation(failed(Kind.PROVISION, 3)).decide();
+        Decision failed = repaired.operation(failed(TaskKind.PROVISION, 3)).decide();
         assertThat(failed.plan()).doesNotHaveAnyElementsOfTypes(Action.Exit.class);
     }
 
@@ -382,7 +383,7 @@ class LeaseHolderRulesTest {
     void theLeaseIsTooLateOnlyAfterARenewalWasTriedAndNotProven() {
         Scene late = Scene.leading().lease(new LeaderLease.Held(ago(1)));
         assertThat(late.decide().rule()).isEqualTo(RuleId.LEADER_STEADY);
-        Decision decision = late.unprovenRenewals(1).decide();
+        Decision decision = late.unconfirmedRenewals(1).decide();
         assertThat(commands(decision)).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
         assertThat(decision.plan()).contains(new Action.RenewLease());
     }
@@ -391,7 +392,7 @@ class LeaseHolderRulesTest {
     void aStrangerThatLeadsUnderOurNameIsNotServed() {
         Decision decision =
                 Scene.leading()
-                        .lease(new LeaderLease.FormerLife())
+                        .lease(new LeaderLease.PreviousRun())
                         .members(withIdentity(primary(A), "another installation"))
                         .decide();
         assertThat(decision.plan()).containsExactly(new Action.Instance(STOP_NOW));

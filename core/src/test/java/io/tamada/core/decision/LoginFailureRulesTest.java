@@ -4,8 +4,8 @@ import static io.tamada.core.Facts.A;
 import static io.tamada.core.Facts.AT_B;
 import static io.tamada.core.Facts.ago;
 import static io.tamada.core.Facts.answering;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.primary;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.streamingFrom;
 import static io.tamada.core.decision.Plan.commands;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +26,7 @@ class LoginFailureRulesTest {
     void aPrimaryThatHasLostSharedMemoryIsRestartedInPlace() {
         assertThat(commands(Scene.leading().loginFailure(Remedy.RESTART, ago(4)).decide()))
                 .doesNotContain(STOP);
-        for (Scene scene : List.of(Scene.leading(), Scene.leading().process(silent()))) {
+        for (Scene scene : List.of(Scene.leading(), Scene.leading().process(notAnswering()))) {
             Decision decision = scene.loginFailure(Remedy.RESTART, ago(5)).decide();
             assertThat(decision.rule()).isEqualTo(RuleId.LEADER_SHUT);
             assertThat(commands(decision)).containsExactly(STOP);
@@ -40,7 +40,7 @@ class LoginFailureRulesTest {
                 .doesNotContain(STOP);
         Scene scene = Scene.leading().loginFailure(Remedy.FAILOVER, ago(30));
         assertThat(commands(scene.decide())).containsExactly(STOP);
-        assertThat(scene.decide().remember()).containsExactly(new Remember.MadeRoom());
+        assertThat(scene.decide().remember()).containsExactly(new MemoryUpdate.Yielded());
         assertThat(commands(scene.members(primary(A)).decide())).doesNotContain(STOP);
     }
 

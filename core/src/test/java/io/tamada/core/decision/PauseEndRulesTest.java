@@ -50,13 +50,13 @@ class PauseEndRulesTest {
                         timeline(1),
                         0,
                         "{}",
-                        new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                        ClusterRecord.Said.NOTHING),
+                        new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                        ClusterRecord.LastLeaderState.EMPTY),
                 new TreeMap<>(),
                 null,
                 null,
                 null,
-                LocalKnowledge.Doubt.NONE);
+                LocalKnowledge.StaleDcsSuspicion.NONE);
     }
 
     @Test
@@ -108,13 +108,13 @@ class PauseEndRulesTest {
         Observation seen = over(Scene.leaderless(), 60).process(down()).observation();
         for (long left : new long[] {-59, -60}) {
             assertThat(
-                            PeerQuestions.areNeeded(
+                            PeerPolling.areNeeded(
                                     seen.view(),
                                     null,
                                     Duration.ofSeconds(left),
                                     seen.postgres(),
                                     A,
-                                    LocalKnowledge.Doubt.NONE))
+                                    LocalKnowledge.StaleDcsSuspicion.NONE))
                     .isEqualTo(left == -60);
         }
     }

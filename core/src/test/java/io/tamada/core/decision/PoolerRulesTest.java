@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Facts;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.FailoverRequest;
-import io.tamada.core.order.Order;
-import io.tamada.core.order.OrderBoard;
 import io.tamada.core.order.PoolerPause;
+import io.tamada.core.order.ServerRequest;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
@@ -27,10 +27,11 @@ class PoolerRulesTest {
 
     static Scene restart() {
         return Scene.leading()
-                .orderProgress(
-                        new OrderProgress(
-                                new OrderBoard.Ticket(new Order.Restart(null), BEGUN, null),
-                                OrderProgress.Stage.PREPARING,
+                .requestProgress(
+                        new ServerRequestProgress(
+                                new ServerRequestSlot.Ticket(
+                                        new ServerRequest.Restart(null), BEGUN, null),
+                                ServerRequestProgress.RequestStage.PREPARING,
                                 "",
                                 true,
                                 null,

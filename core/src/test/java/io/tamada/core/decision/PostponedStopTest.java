@@ -19,13 +19,13 @@ import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.order.Order;
-import io.tamada.core.order.OrderBoard;
 import io.tamada.core.order.PoolerPause;
+import io.tamada.core.order.ServerRequest;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.postgres.StopMode;
-import io.tamada.core.slot.CopyMemory;
+import io.tamada.core.slot.SlotCopyMemory;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
@@ -81,23 +81,24 @@ class PostponedStopTest {
                 null,
                 null,
                 60,
-                new FailoverRequest.Options(stop, allowSlotLoss, null));
+                new FailoverRequest.FailoverOptions(stop, allowSlotLoss, null));
     }
 
     private static Scene switchover(Monotonic begun, StopOptions options) {
-        return SwitchoverRulesTest.asked(new Switchover(60, begun, lsn(4000), false))
+        return SwitchoverRulesTest.asked(new SwitchoverProgress(60, begun, lsn(4000), false))
                 .failover(request("b", options, false));
     }
 
     private static List<Scene> switchoverAndRestart(Monotonic begun, StopOptions options) {
-        var ticket = new OrderBoard.Ticket(new Order.Restart(null, options), begun, null);
+        var ticket =
+                new ServerRequestSlot.Ticket(new ServerRequest.Restart(null, options), begun, null);
         return List.of(
                 switchover(begun, options),
                 Scene.leading()
-                        .orderProgress(
-                                new OrderProgress(
+                        .requestProgress(
+                                new ServerRequestProgress(
                                         ticket,
-                                        OrderProgress.Stage.PREPARING,
+                                        ServerRequestProgress.RequestStage.PREPARING,
                                         "",
                                         true,
                                         null,
@@ -228,7 +229,7 @@ class PostponedStopTest {
 
         assertThat(waits.rule()).isEqualTo(RuleId.SWITCHOVER_PREPARES);
         assertThat(waits.plan()).contains(new Action.RenewLease()).doesNotContain(STOP);
-        assertThat(waits.usual()).as("no slot is dropped in a pause").isFalse();
+        assertThat(waits.routine()).as("no slot is dropped in a pause").isFalse();
     }
 
     @Test
@@ -239,14 +240,14 @@ class PostponedStopTest {
                         .process(answering(Facts.standbyWithSlots(lsn(5000), List.of(FEED))))
                         .observation();
         var inDoubt =
-                new CopyMemory(
+                new SlotCopyMemory(
                         B,
                         "",
                         new TreeSet<>(),
                         new TreeMap<>(),
-                        new TreeMap<>(Map.of("feed", new CopyMemory.Awaited(null))));
+                        new TreeMap<>(Map.of("feed", new SlotCopyMemory.Awaited(null))));
 
-        assertThat(SlotReadiness.usable(seen.config(), seen.postgres(), CopyMemory.NONE))
+        assertThat(SlotReadiness.usable(seen.config(), seen.postgres(), SlotCopyMemory.NONE))
                 .containsExactly("feed");
         assertThat(SlotReadiness.usable(seen.config(), seen.postgres(), inDoubt)).isEmpty();
     }

@@ -13,11 +13,11 @@ import static io.tamada.core.Facts.failed;
 import static io.tamada.core.Facts.historyTo;
 import static io.tamada.core.Facts.justFailed;
 import static io.tamada.core.Facts.member;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.notStreaming;
 import static io.tamada.core.Facts.primary;
 import static io.tamada.core.Facts.primaryData;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.standbyStatus;
 import static io.tamada.core.Facts.streamingFrom;
@@ -36,15 +36,15 @@ import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
-import io.tamada.core.rejoin.Lag;
-import io.tamada.core.rejoin.Progress;
+import io.tamada.core.rejoin.ProgressWatch;
 import io.tamada.core.rejoin.RejoinState;
+import io.tamada.core.rejoin.StandbyLag;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -59,16 +59,16 @@ class RejoinRulesTest {
     private static final PostgresCommand REPLACE = new PostgresCommand.WipeAndClone(B, AT_B);
 
     static RecoveryProgress gone() {
-        return trouble(Trouble.Kind.WAL_REMOVED, "the WAL is gone");
+        return problem(RecoveryProblem.ProblemKind.WAL_REMOVED, "the WAL is gone");
     }
 
-    private static RecoveryProgress trouble(Trouble.Kind kind, String reason) {
-        return new RecoveryProgress(7, false, false, new Trouble(kind, reason));
+    private static RecoveryProgress problem(RecoveryProblem.ProblemKind kind, String reason) {
+        return new RecoveryProgress(7, false, false, new RecoveryProblem(kind, reason));
     }
 
     /// What is remembered once the plan is done.
     private static RejoinState after(Decision decision) {
-        return Memory.fresh(ago(3600))
+        return LoopMemory.fresh(ago(3600))
                 .after(decision, true, NOW, Duration.ofSeconds(30))
                 .rejoinState();
     }
@@ -78,7 +78,7 @@ class RejoinRulesTest {
     }
 
     private static RejoinState watching(String subject, long seconds, RejoinState rejoinState) {
-        return rejoinState.withProgress(new Progress(subject, 7, ago(seconds)), null);
+        return rejoinState.withProgress(new ProgressWatch(subject, 7, ago(seconds)), null);
     }
 
     /// A standby that gets nothing from `b`, and is behind it.
@@ -93,7 +93,7 @@ class RejoinRulesTest {
         return Scene.rejoining()
                 .directory(standbyData(1, 4000))
                 .recoveryProgress(recoveryProgress)
-                .operation(failed(Kind.START_AS_STANDBY, 3));
+                .operation(failed(TaskKind.START_AS_STANDBY, 3));
     }
 
     private static Scene lagging() {
@@ -101,7 +101,7 @@ class RejoinRulesTest {
                 .config(config().rejoin(true, 100, 60))
                 .process(answering(streamingFrom(AT_B, 1, 4000)))
                 .recoveryProgress(QUIET)
-                .rejoinState(RejoinState.NONE.withProgress(null, new Lag(1000, ago(60))));
+                .rejoinState(RejoinState.NONE.withProgress(null, new StandbyLag(1000, ago(60))));
     }
 
     private static Scene diverged() {
@@ -134,7 +134,11 @@ class RejoinRulesTest {
     @Test
     void theArchiveGetsTheWholePatienceBeforeWalCountsAsGone() {
         RecoveryProgress archive =
-                new RecoveryProgress(7, false, true, new Trouble(Trouble.Kind.WAL_REMOVED, "gone"));
+                new RecoveryProgress(
+                        7,
+                        false,
+                        true,
+                        new RecoveryProblem(RecoveryProblem.ProblemKind.WAL_REMOVED, "gone"));
         assertThat(thirsty(archive, 299).decide().rule()).isEqualTo(RuleId.FOLLOWING);
         assertThat(thirsty(archive, 300).decide().rule()).isEqualTo(RuleId.STANDBY_STUCK);
     }
@@ -142,7 +146,12 @@ class RejoinRulesTest {
     @Test
     void aPasswordOrASlotIsNoReasonForANewCopyAndIsNamed() {
         Decision decision =
-                thirsty(trouble(Trouble.Kind.OTHER, "the role \"r\" is refused"), 9999).decide();
+                thirsty(
+                                problem(
+                                        RecoveryProblem.ProblemKind.OTHER,
+                                        "the role \"r\" is refused"),
+                                9999)
+                        .decide();
         assertThat(decision.rule()).isEqualTo(RuleId.FOLLOWING);
         assertThat(decision.because()).contains("not streaming").contains("\"r\" is refused");
     }
@@ -150,7 +159,11 @@ class RejoinRulesTest {
     @Test
     void aStandbyThatMayNotBeReplacedServesReadersOnAndSaysWhatToType() {
         RecoveryProgress formerPrimary =
-                new RecoveryProgress(7, true, false, new Trouble(Trouble.Kind.WAL_REMOVED, "gone"));
+                new RecoveryProgress(
+                        7,
+                        true,
+                        false,
+                        new RecoveryProblem(RecoveryProblem.ProblemKind.WAL_REMOVED, "gone"));
         Decision decision = thirsty(formerPrimary, 10).decide();
         assertThat(decision.rule()).isEqualTo(RuleId.STANDBY_HELD_UP);
         assertThat(decision.because()).contains("gone").contains("remove_data_directory");
@@ -169,10 +182,10 @@ class RejoinRulesTest {
         List<Scene> scenes =
                 List.of(
                         thirsty(gone(), 10),
-                        unstartable(trouble(Trouble.Kind.RECOVERY_FAILS, "torn")),
+                        unstartable(problem(RecoveryProblem.ProblemKind.RECOVERY_FAILS, "torn")),
                         diverged().config(config().removeOnDivergence()),
-                        OrderRulesTest.reinitializing(false).process(down()),
-                        OrderRulesTest.reinitializing(false)
+                        ServerRequestRulesTest.reinitializing(false).process(down()),
+                        ServerRequestRulesTest.reinitializing(false)
                                 .process(down())
                                 .config(config().pause()));
         for (Scene scene : scenes) {
@@ -268,15 +281,15 @@ class RejoinRulesTest {
     void theTurnIsKeptWhileTheNewCopyMayComeToStream() {
         List<Scene> scenes =
                 List.of(
-                        Scene.rejoining().operation(running(Kind.CLONE)),
-                        Scene.rejoining().operation(running(Kind.START_AS_STANDBY)),
+                        Scene.rejoining().operation(running(TaskKind.CLONE)),
+                        Scene.rejoining().operation(running(TaskKind.START_AS_STANDBY)),
                         Scene.rejoining(),
                         Scene.following().directory(new DataDirectory.Empty()).process(down()),
                         Scene.following()
-                                .process(silent())
+                                .process(notAnswering())
                                 .rejoinState(watching(RejoinTracker.START, 9)),
                         thirsty(QUIET, 9),
-                        unstartable(trouble(Trouble.Kind.RECOVERY_FAILS, "torn")));
+                        unstartable(problem(RecoveryProblem.ProblemKind.RECOVERY_FAILS, "torn")));
         for (Scene scene : scenes) {
             assertThat(scene.rebuilding(A).decide().plan())
                     .as(scene.decide().toString())
@@ -286,7 +299,7 @@ class RejoinRulesTest {
 
     @Test
     void theTurnIsGivenBackWhereNoCopyIsMadeNorMayComeToStream() {
-        RecoveryProgress torn = trouble(Trouble.Kind.RECOVERY_FAILS, "torn");
+        RecoveryProgress torn = problem(RecoveryProblem.ProblemKind.RECOVERY_FAILS, "torn");
         RejoinState spent =
                 RejoinState.NONE
                         .afterCopy(NOW)
@@ -296,26 +309,28 @@ class RejoinRulesTest {
                 List.of(
                         // The copy fails, before or after the old data were moved away.
                         unstartable(torn)
-                                .rejoinState(RejoinState.NONE.withHopeless("gone"))
-                                .operation(justFailed(Kind.CLONE, 2)),
-                        OrderRulesTest.reinitializing(false)
+                                .rejoinState(RejoinState.NONE.withUnrecoverable("gone"))
+                                .operation(justFailed(TaskKind.CLONE, 2)),
+                        ServerRequestRulesTest.reinitializing(false)
                                 .process(down())
-                                .operation(justFailed(Kind.CLONE, 2)),
+                                .operation(justFailed(TaskKind.CLONE, 2)),
                         Scene.following()
                                 .directory(new DataDirectory.Empty())
                                 .process(down())
-                                .operation(justFailed(Kind.CLONE, 2)),
+                                .operation(justFailed(TaskKind.CLONE, 2)),
                         // Too many copies; a server that does not start for another reason.
                         unstartable(torn)
                                 .rejoinState(spent)
-                                .operation(justFailed(Kind.START_AS_STANDBY, 3)),
+                                .operation(justFailed(TaskKind.START_AS_STANDBY, 3)),
                         thirsty(gone(), 10).rejoinState(watching(RejoinTracker.RECEIPT, 10, spent)),
-                        unstartable(trouble(Trouble.Kind.OTHER, "port in use")),
+                        unstartable(problem(RecoveryProblem.ProblemKind.OTHER, "port in use")),
                         // It does not stream: by its tag, or for want of a password.
                         Scene.following()
                                 .tags(tags("nostream", true))
                                 .process(answering(standbyStatus(1, 4000))),
-                        thirsty(trouble(Trouble.Kind.OTHER, "the role is refused"), 9999),
+                        thirsty(
+                                problem(RecoveryProblem.ProblemKind.OTHER, "the role is refused"),
+                                9999),
                         Scene.following().config(config().pause()));
         for (Scene scene : scenes) {
             assertThat(scene.decide().plan()).doesNotContain(new Action.ReleaseRebuild());
@@ -329,8 +344,8 @@ class RejoinRulesTest {
 
     @Test
     void theNextAttemptTakesTheTurnAnew() {
-        Scene scene = unstartable(QUIET).rejoinState(RejoinState.NONE.withHopeless("gone"));
-        Decision again = scene.operation(failed(Kind.CLONE, 2)).decide();
+        Scene scene = unstartable(QUIET).rejoinState(RejoinState.NONE.withUnrecoverable("gone"));
+        Decision again = scene.operation(failed(TaskKind.CLONE, 2)).decide();
         assertThat(again.plan()).endsWith(new Action.ClaimRebuild(), new Action.Instance(REPLACE));
     }
 
@@ -340,7 +355,8 @@ class RejoinRulesTest {
         assertThat(lagging.decide().rule()).isEqualTo(RuleId.STANDBY_STUCK);
         assertThat(
                         lagging.rejoinState(
-                                        RejoinState.NONE.withProgress(null, new Lag(1000, ago(59))))
+                                        RejoinState.NONE.withProgress(
+                                                null, new StandbyLag(1000, ago(59))))
                                 .decide()
                                 .rule())
                 .isEqualTo(RuleId.FOLLOWING);
@@ -367,7 +383,7 @@ class RejoinRulesTest {
     void aStartOfAnEarlierLifeThatDoesNotGetOnIsCalledOffAlsoWhereNobodyLeads() {
         Scene scene =
                 Scene.leaderless()
-                        .process(silent())
+                        .process(notAnswering())
                         .directory(standbyData(1, 4000))
                         .recoveryProgress(QUIET);
         assertThat(scene.decide().rule()).isEqualTo(RuleId.RACE_SERVER_NOT_READY);
@@ -383,7 +399,7 @@ class RejoinRulesTest {
         Scene scene =
                 Scene.leading()
                         .members(primary(A))
-                        .process(silent())
+                        .process(notAnswering())
                         .recoveryProgress(QUIET)
                         .primaryDownSince(ago(400))
                         .rejoinState(watching(RejoinTracker.START, 300));
@@ -402,9 +418,10 @@ class RejoinRulesTest {
 
     @Test
     void anOperationWithoutProgressIsCalledOffAndOneThatMovesIsLeftAlone() {
-        for (Kind kind : new Kind[] {Kind.START_AS_STANDBY, Kind.CLONE, Kind.REWIND}) {
-            Operation operation = running(kind);
-            Scene scene = Scene.rejoining().operation(operation).recoveryProgress(QUIET);
+        for (TaskKind kind :
+                new TaskKind[] {TaskKind.START_AS_STANDBY, TaskKind.CLONE, TaskKind.REWIND}) {
+            ServerTask task = running(kind);
+            Scene scene = Scene.rejoining().operation(task).recoveryProgress(QUIET);
             RejoinState rejoinState =
                     RejoinTracker.seen(
                             RejoinState.NONE, null, scene.observation().postgres(), 0, ago(300));
@@ -429,13 +446,13 @@ class RejoinRulesTest {
                                                     .decide())
                                     .isEmpty())
                     .as("nobody leads: it may be the best there is, but a start is made again")
-                    .isEqualTo(kind != Kind.START_AS_STANDBY);
+                    .isEqualTo(kind != TaskKind.START_AS_STANDBY);
         }
     }
 
     @Test
     void aServerThatSomebodyElseStartedIsStartedAnewWhenItDoesNotGetOn() {
-        Scene scene = Scene.following().process(silent()).recoveryProgress(QUIET);
+        Scene scene = Scene.following().process(notAnswering()).recoveryProgress(QUIET);
         assertThat(scene.rejoinState(watching(RejoinTracker.START, 299)).decide().rule())
                 .isEqualTo(RuleId.STANDBY_NOT_READY);
         assertThat(scene.rejoinState(watching(RejoinTracker.START, 300)).decide().rule())
@@ -445,10 +462,11 @@ class RejoinRulesTest {
     @Test
     void aStandbyWhoseRecoveryFailsIsReplacedAndOneWithAWrongParameterIsNot() {
         Decision damaged =
-                unstartable(trouble(Trouble.Kind.RECOVERY_FAILS, "a page is torn")).decide();
+                unstartable(problem(RecoveryProblem.ProblemKind.RECOVERY_FAILS, "a page is torn"))
+                        .decide();
         assertThat(damaged.rule()).isEqualTo(RuleId.RECLONE_STANDBY);
         assertThat(damaged.because()).contains("a page is torn");
-        Scene wrong = unstartable(trouble(Trouble.Kind.OTHER, "port in use"));
+        Scene wrong = unstartable(problem(RecoveryProblem.ProblemKind.OTHER, "port in use"));
         assertThat(wrong.decide().rule()).isEqualTo(RuleId.START_FAILS);
         assertThat(commands(wrong.decide()))
                 .containsExactly(new PostgresCommand.StartAsStandby(AT_B));
@@ -460,8 +478,12 @@ class RejoinRulesTest {
     void aFormerPrimaryThatDoesNotStartIsKeptAndTriedAgainNowAndThen() {
         RecoveryProgress recoveryProgress =
                 new RecoveryProgress(
-                        7, true, false, new Trouble(Trouble.Kind.RECOVERY_FAILS, "torn"));
-        Scene scene = unstartable(recoveryProgress).operation(justFailed(Kind.START_AS_STANDBY, 3));
+                        7,
+                        true,
+                        false,
+                        new RecoveryProblem(RecoveryProblem.ProblemKind.RECOVERY_FAILS, "torn"));
+        Scene scene =
+                unstartable(recoveryProgress).operation(justFailed(TaskKind.START_AS_STANDBY, 3));
         assertThat(scene.decide().rule()).isEqualTo(RuleId.RECLONE_NOT_ALLOWED);
         assertThat(commands(scene.decide())).isEmpty();
         assertThat(commands(unstartable(recoveryProgress).decide()))
@@ -471,8 +493,8 @@ class RejoinRulesTest {
     @Test
     void theThirdNewCopyInARowThatDoesNotStartIsNotReplacedByAnother() {
         Scene scene =
-                unstartable(trouble(Trouble.Kind.RECOVERY_FAILS, "torn"))
-                        .operation(justFailed(Kind.START_AS_STANDBY, 3));
+                unstartable(problem(RecoveryProblem.ProblemKind.RECOVERY_FAILS, "torn"))
+                        .operation(justFailed(TaskKind.START_AS_STANDBY, 3));
         RejoinState rejoinState =
                 RejoinState.NONE.afterCopy(NOW).afterCopy(NOW.plus(Duration.ofMinutes(1)));
         assertThat(scene.rejoinState(rejoinState).decide().rule())
@@ -485,13 +507,13 @@ class RejoinRulesTest {
     @Test
     void rewindingThatFailsThreeTimesStopsWithItsReasonAndIsTriedAgainNowAndThen() {
         Scene scene = diverged().config(config().usePgRewind());
-        assertThat(commands(scene.operation(failed(Kind.REWIND, 2)).decide()))
+        assertThat(commands(scene.operation(failed(TaskKind.REWIND, 2)).decide()))
                 .containsExactly(new PostgresCommand.Rewind(B, AT_B));
-        Decision spent = scene.operation(justFailed(Kind.REWIND, 3)).decide();
+        Decision spent = scene.operation(justFailed(TaskKind.REWIND, 3)).decide();
         assertThat(spent.rule()).isEqualTo(RuleId.REWIND_SPENT);
         assertThat(spent.because()).startsWith("no luck").contains("mv DATA_DIR");
         assertThat(commands(spent)).isEmpty();
-        assertThat(commands(scene.operation(failed(Kind.REWIND, 3)).decide()))
+        assertThat(commands(scene.operation(failed(TaskKind.REWIND, 3)).decide()))
                 .containsExactly(new PostgresCommand.Rewind(B, AT_B));
     }
 
@@ -500,7 +522,7 @@ class RejoinRulesTest {
         Scene scene =
                 diverged()
                         .config(config().usePgRewind().removeOnRewindFailure())
-                        .operation(failed(Kind.REWIND, 3));
+                        .operation(failed(TaskKind.REWIND, 3));
         RejoinState rejoinState =
                 RejoinTracker.seen(
                         RejoinState.NONE,
@@ -508,11 +530,11 @@ class RejoinRulesTest {
                         scene.observation().postgres(),
                         0,
                         NOW);
-        assertThat(rejoinState.rewindSpentOn()).isEqualTo(timeline(2));
+        assertThat(rejoinState.rewindsExhaustedOn()).isEqualTo(timeline(2));
         assertThat(
                         commands(
                                 scene.rejoinState(rejoinState)
-                                        .operation(failed(Kind.CLONE, 2))
+                                        .operation(failed(TaskKind.CLONE, 2))
                                         .decide()))
                 .containsExactly(REPLACE);
         assertThat(
@@ -530,25 +552,28 @@ class RejoinRulesTest {
                 diverged()
                         .config(config().usePgRewind())
                         .directory(new DataDirectory.Interrupted("rewind"))
-                        .operation(justFailed(Kind.REWIND, 3));
+                        .operation(justFailed(TaskKind.REWIND, 3));
         assertThat(scene.decide().rule()).isEqualTo(RuleId.REWIND_SPENT);
     }
 
     @Test
     void streamingEndsTheClimbAndANewCopyIsAFreshOne() {
         RejoinState rejoinState =
-                RejoinState.NONE.withStalls(2).withHopeless("no").withRewindSpentOn(timeline(2));
+                RejoinState.NONE
+                        .withStalls(2)
+                        .withUnrecoverable("no")
+                        .withRewindsExhaustedOn(timeline(2));
         RejoinState arrived =
                 RejoinTracker.seen(
                         rejoinState, null, Scene.following().observation().postgres(), 0, NOW);
         assertThat(arrived).isEqualTo(RejoinState.NONE);
         LocalPostgres copy =
                 Scene.rejoining()
-                        .operation(new Operation.Succeeded(Kind.CLONE, NOW))
+                        .operation(new ServerTask.Succeeded(TaskKind.CLONE, NOW))
                         .observation()
                         .postgres();
         RejoinState copied = RejoinTracker.seen(rejoinState, null, copy, 0, NOW);
-        assertThat(copied.hopeless()).isNull();
+        assertThat(copied.unrecoverable()).isNull();
         assertThat(copied.copies().inARow()).isEqualTo(1);
         assertThat(RejoinTracker.seen(copied, null, copy, 0, NOW))
                 .as("seen once more it is the same copy")
@@ -566,7 +591,9 @@ class RejoinRulesTest {
                                                 7,
                                                 false,
                                                 true,
-                                                new Trouble(Trouble.Kind.WAL_REMOVED, "gone")),
+                                                new RecoveryProblem(
+                                                        RecoveryProblem.ProblemKind.WAL_REMOVED,
+                                                        "gone")),
                                         1)))
                 .isEqualTo(RejoinStep.RESTORE);
         assertThat(step(diverged().config(config().usePgRewind()))).isEqualTo(RejoinStep.REWIND);

@@ -22,7 +22,7 @@ import io.tamada.core.Scene;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.failover.PeerReport;
-import io.tamada.core.failover.StaleStoreCheck;
+import io.tamada.core.failover.StaleDcsCheck;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlState;
@@ -54,7 +54,7 @@ class RestoredBackupRulesTest {
     }
 
     /// The store shows no cluster, and this member has been in one with B and C.
-    private static LocalKnowledge recorded(StaleStoreCheck doubt) {
+    private static LocalKnowledge recorded(StaleDcsCheck doubt) {
         ClusterRecord record =
                 new ClusterRecord(
                         SYSTEM,
@@ -64,8 +64,8 @@ class RestoredBackupRulesTest {
                         timeline(1),
                         7,
                         "{}",
-                        new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                        ClusterRecord.Said.NOTHING);
+                        new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                        ClusterRecord.LastLeaderState.EMPTY);
         return new LocalKnowledge(
                 null,
                 null,
@@ -74,7 +74,7 @@ class RestoredBackupRulesTest {
                 null,
                 null,
                 null,
-                new LocalKnowledge.Doubt(doubt, ago(60), 0, false, null));
+                new LocalKnowledge.StaleDcsSuspicion(doubt, ago(60), 0, false, null));
     }
 
     @ParameterizedTest
@@ -113,9 +113,9 @@ class RestoredBackupRulesTest {
     @Test
     void whatAnOperatorHasRemovedIsBegunAnewFromABackupAndWhatIsLostIsNot() {
         Scene scene = withoutCluster(Backup.TO_TARGET);
-        assertThat(scene.knowledge(recorded(StaleStoreCheck.REMOVED)).decide().rule())
+        assertThat(scene.knowledge(recorded(StaleDcsCheck.REMOVED)).decide().rule())
                 .isEqualTo(RuleId.ADOPT_STOPPED_INSTANCE);
-        Scene lost = scene.knowledge(recorded(StaleStoreCheck.WIPED));
+        Scene lost = scene.knowledge(recorded(StaleDcsCheck.WIPED));
         assertThat(lost.decide().rule()).isEqualTo(RuleId.CLUSTER_RECORDED);
         assertThat(lost.decide().because()).contains("b, c").contains("DATA_DIR.tamada");
         assertThat(

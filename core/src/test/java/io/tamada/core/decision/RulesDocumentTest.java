@@ -58,12 +58,12 @@ class RulesDocumentTest {
             }
             text.append("| ").append(rule.code());
             text.append(" | `").append(rule.name());
-            text.append("` | ").append(rule.sentence()).append(" | ");
+            text.append("` | ").append(rule.message()).append(" | ");
             text.append(
                     switch (Severity.of(rule)) {
-                        case ORDINARY -> "";
-                        case GRAVE_WHEN_IT_LASTS -> "when it lasts";
-                        case GRAVE -> "yes";
+                        case INFO -> "";
+                        case WARNING_IF_PERSISTENT -> "when it lasts";
+                        case WARNING -> "yes";
                     });
             text.append(" |\n");
         }
@@ -86,8 +86,8 @@ class RulesDocumentTest {
         for (MembershipRule rule : MembershipRule.values()) {
             text.append("| ").append(rule.code());
             text.append(" | `").append(rule.name());
-            text.append("` | ").append(rule.sentence());
-            text.append(" | ").append(rule.isGrave() ? "yes" : "").append(" |\n");
+            text.append("` | ").append(rule.message());
+            text.append(" | ").append(rule.isWarning() ? "yes" : "").append(" |\n");
         }
         return text.toString();
     }

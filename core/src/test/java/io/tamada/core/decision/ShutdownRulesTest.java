@@ -6,7 +6,6 @@ import static io.tamada.core.Facts.down;
 import static io.tamada.core.Facts.in;
 import static io.tamada.core.Facts.primaryData;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.decision.Plan.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +13,8 @@ import io.tamada.core.Scene;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlState;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +45,7 @@ class ShutdownRulesTest {
         assertThat(
                         commands(
                                 ending().lease(new LeaderLease.Held(in(9)))
-                                        .unprovenRenewals(1)
+                                        .unconfirmedRenewals(1)
                                         .decide()))
                 .containsExactly(IMMEDIATE);
     }
@@ -59,7 +58,7 @@ class ShutdownRulesTest {
 
     @Test
     void anOperationIsCancelledBeforeTheAgentEnds() {
-        assertThat(commands(ending().process(down()).operation(running(Kind.CLONE)).decide()))
+        assertThat(commands(ending().process(down()).operation(running(TaskKind.CLONE)).decide()))
                 .containsExactly(FAST);
     }
 
@@ -74,7 +73,9 @@ class ShutdownRulesTest {
         assertThat(decision.plan().get(1))
                 .isInstanceOfSatisfying(
                         Action.PublishMember.class,
-                        said -> assertThat(said.member().state()).isEqualTo(MemberState.STOPPED));
+                        reported ->
+                                assertThat(reported.member().state())
+                                        .isEqualTo(MemberState.STOPPED));
         assertThat(decision.plan().getLast()).isInstanceOf(Action.ReleaseLease.class);
     }
 

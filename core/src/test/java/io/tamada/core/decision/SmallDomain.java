@@ -16,12 +16,12 @@ import static io.tamada.core.Facts.historyTo;
 import static io.tamada.core.Facts.in;
 import static io.tamada.core.Facts.justFailed;
 import static io.tamada.core.Facts.member;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.primaryData;
 import static io.tamada.core.Facts.primaryStatus;
 import static io.tamada.core.Facts.profile;
 import static io.tamada.core.Facts.replica;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.standbyStatus;
 import static io.tamada.core.Facts.storageHangs;
@@ -44,9 +44,9 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.quorum.SyncTransition;
 import io.tamada.core.rejoin.RejoinState;
@@ -68,7 +68,7 @@ final class SmallDomain {
                     new LeaderLease.Held(ago(1)),
                     new LeaderLease.Unconfirmed(in(25)),
                     new LeaderLease.Unconfirmed(in(9)),
-                    new LeaderLease.FormerLife(),
+                    new LeaderLease.PreviousRun(),
                     new LeaderLease.HeldByOther(B),
                     new LeaderLease.Vacant(),
                     new LeaderLease.Unknown());
@@ -78,7 +78,7 @@ final class SmallDomain {
                     answering(primaryStatus(1, 5000)),
                     answering(standbyStatus(1, 5000)),
                     answering(streamingFrom(AT_B, 2, 5000)),
-                    silent(),
+                    notAnswering(),
                     down());
 
     private static final List<DataDirectory> DIRECTORIES =
@@ -104,7 +104,7 @@ final class SmallDomain {
 
     /// What the settings allow to repair has nothing to do with a disk that hangs.
     private static List<ClusterConfig> configs(Storage storage) {
-        return storage.trouble() == null ? CONFIGS : CONFIGS.subList(0, 2);
+        return storage.problem() == null ? CONFIGS : CONFIGS.subList(0, 2);
     }
 
     private static final List<Member> LEADER_RECORDS =
@@ -116,14 +116,14 @@ final class SmallDomain {
     private SmallDomain() {}
 
     static void forEach(Consumer<Observation> visitor) {
-        List<Operation> operations = operations();
+        List<ServerTask> operations = operations();
         for (LeaderLease lease : LEASES) {
             List<Known> memories =
                     switch (lease) {
                         case LeaderLease.Held _ -> LEADER_MEMORIES;
                         case LeaderLease.Vacant _ -> VACANT_MEMORIES;
                         case LeaderLease.Unconfirmed _,
-                                LeaderLease.FormerLife _,
+                                LeaderLease.PreviousRun _,
                                 LeaderLease.HeldByOther _,
                                 LeaderLease.Unknown _ ->
                                 MEMORIES;
@@ -133,14 +133,14 @@ final class SmallDomain {
             for (ClusterView view : views(lease)) {
                 for (DataDirectory directory : DIRECTORIES) {
                     for (ServerProcess process : PROCESSES) {
-                        for (Operation operation : operations) {
+                        for (ServerTask task : operations) {
                             for (RecoveryProgress recoveryProgress : headways) {
                                 for (Storage storage : STORAGES) {
                                     var postgres =
                                             new LocalPostgres(
                                                     directory,
                                                     process,
-                                                    operation,
+                                                    task,
                                                     storage,
                                                     recoveryProgress);
                                     for (ClusterConfig config : configs(storage)) {
@@ -152,7 +152,7 @@ final class SmallDomain {
                                                     postgres,
                                                     config,
                                                     known.writes(),
-                                                    known.memory(storage.troubledSince()));
+                                                    known.memory(storage.failingSince()));
                                         }
                                     }
                                 }
@@ -169,23 +169,25 @@ final class SmallDomain {
 
     /// What this agent knows of itself.
     private record Known(
-            int unprovenRenewals,
+            int unconfirmedRenewals,
             @Nullable Monotonic downSince,
             @Nullable Monotonic uninitializedSince,
             RejoinState rejoinState) {
 
-        StoreWrites writes() {
-            return new StoreWrites(
-                    unprovenRenewals, null, SyncTransition.Doubt.EARLIER_WRITE_MAY_ARRIVE);
+        DcsWriteState writes() {
+            return new DcsWriteState(
+                    unconfirmedRenewals,
+                    null,
+                    SyncTransition.UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE);
         }
 
-        Memory memory(@Nullable Monotonic storageTroubleSeenAt) {
-            return Memory.fresh(ago(3600))
+        LoopMemory memory(@Nullable Monotonic storageProblemSeenAt) {
+            return LoopMemory.fresh(ago(3600))
                     .with()
                     .everRead(true)
                     .primaryDownSince(downSince)
                     .uninitializedSince(uninitializedSince)
-                    .storageTroubleSeenAt(storageTroubleSeenAt)
+                    .storageProblemSeenAt(storageProblemSeenAt)
                     .rejoinState(rejoinState)
                     .build();
         }
@@ -199,7 +201,7 @@ final class SmallDomain {
                             null,
                             null,
                             RejoinRulesTest.watching(RejoinTracker.RECEIPT, 9999)
-                                    .withHopeless("it gets no further")));
+                                    .withUnrecoverable("it gets no further")));
 
     private static final List<Known> VACANT_MEMORIES =
             List.of(known(0, null, ago(3600)), known(0, null, null));
@@ -212,23 +214,23 @@ final class SmallDomain {
         return new Known(unproven, downSince, uninitializedSince, RejoinState.NONE);
     }
 
-    private static List<Operation> operations() {
-        List<Operation> all = new ArrayList<>();
-        all.add(new Operation.None());
-        all.add(succeeded(Operation.Kind.PROVISION));
-        for (Operation.Kind kind : Operation.Kind.values()) {
+    private static List<ServerTask> operations() {
+        List<ServerTask> all = new ArrayList<>();
+        all.add(new ServerTask.None());
+        all.add(succeeded(ServerTask.TaskKind.PROVISION));
+        for (ServerTask.TaskKind kind : ServerTask.TaskKind.values()) {
             all.add(running(kind));
         }
-        for (Operation.Kind kind :
+        for (ServerTask.TaskKind kind :
                 List.of(
-                        Operation.Kind.INITDB,
-                        Operation.Kind.PROVISION,
-                        Operation.Kind.REWIND,
-                        Operation.Kind.PROMOTE)) {
+                        ServerTask.TaskKind.INITDB,
+                        ServerTask.TaskKind.PROVISION,
+                        ServerTask.TaskKind.REWIND,
+                        ServerTask.TaskKind.PROMOTE)) {
             all.add(failed(kind, 3));
         }
-        all.add(justFailed(Operation.Kind.INITDB, 2));
-        all.add(justFailed(Operation.Kind.REWIND, 2));
+        all.add(justFailed(ServerTask.TaskKind.INITDB, 2));
+        all.add(justFailed(ServerTask.TaskKind.REWIND, 2));
         return all;
     }
 
@@ -236,7 +238,7 @@ final class SmallDomain {
     private static List<@Nullable ClusterView> views(LeaderLease lease) {
         MemberName leader =
                 switch (lease) {
-                    case LeaderLease.Held _, LeaderLease.FormerLife _ -> A;
+                    case LeaderLease.Held _, LeaderLease.PreviousRun _ -> A;
                     case LeaderLease.HeldByOther(MemberName other) -> other;
                     case LeaderLease.Vacant _, LeaderLease.Unconfirmed _, LeaderLease.Unknown _ ->
                             null;
@@ -286,8 +288,8 @@ final class SmallDomain {
             @Nullable ClusterView view,
             LocalPostgres postgres,
             ClusterConfig config,
-            StoreWrites writes,
-            Memory memory) {
+            DcsWriteState writes,
+            LoopMemory memory) {
         boolean inProgress =
                 view != null && view.initialization() instanceof Initialization.InProgress;
         for (RunMode runMode : RunMode.values()) {
@@ -317,7 +319,7 @@ final class SmallDomain {
                             null,
                             false,
                             config,
-                            config.timing(ClusterConfig.MemberKinds.ONLY_TAMADAS),
+                            config.timing(ClusterConfig.MemberKinds.TAMADA_ONLY),
                             lease,
                             postgres,
                             guardMissing(ago(3600)),
@@ -342,8 +344,8 @@ final class SmallDomain {
             @Nullable ClusterView view,
             LocalPostgres postgres,
             ClusterConfig config,
-            StoreWrites writes,
-            Memory memory,
+            DcsWriteState writes,
+            LoopMemory memory,
             RunMode runMode,
             Claim claim) {
         return new Observation(
@@ -354,7 +356,7 @@ final class SmallDomain {
                 view == null ? "no answer" : null,
                 claim == Claim.OURS,
                 config,
-                config.timing(ClusterConfig.MemberKinds.ONLY_TAMADAS),
+                config.timing(ClusterConfig.MemberKinds.TAMADA_ONLY),
                 lease,
                 postgres,
                 FencingStatus.OFF,

@@ -26,10 +26,10 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -63,12 +63,15 @@ class StandbyClusterRulesTest {
         assertThat(
                         commands(
                                 leading()
-                                        .recoveryProgress(beside(RecoveryProgress.Remote.SILENT))
+                                        .recoveryProgress(
+                                                beside(RecoveryProgress.RemotePrimary.UNREACHABLE))
                                         .decide()))
                 .as("it does not answer")
                 .doesNotContain(new PostgresCommand.Follow(REMOTE));
         Decision decision =
-                leading().recoveryProgress(beside(RecoveryProgress.Remote.UNTOLD)).decide();
+                leading()
+                        .recoveryProgress(beside(RecoveryProgress.RemotePrimary.UNKNOWN_TIMELINE))
+                        .decide();
         assertThat(decision.rule()).isEqualTo(RuleId.STANDBY_LEADER_FOLLOWS);
         assertThat(commands(decision)).contains(new PostgresCommand.Follow(REMOTE));
         assertThat(decision.plan()).startsWith(new Action.RenewLease());
@@ -94,11 +97,11 @@ class StandbyClusterRulesTest {
                 .containsExactly(new PostgresCommand.Stop(StopMode.FAST));
         scene.directory(primaryData(ControlState.SHUT_DOWN, 1, 5000)).process(down());
         assertThat(commands(scene.decide())).as("before the other one was asked").isEmpty();
-        scene.recoveryProgress(beside(RecoveryProgress.Remote.SILENT));
+        scene.recoveryProgress(beside(RecoveryProgress.RemotePrimary.UNREACHABLE));
         assertThat(commands(scene.decide()))
                 .as("nothing is streamed from somebody whose history is not known")
                 .containsExactly(new PostgresCommand.StartAsStandby(null));
-        scene.recoveryProgress(beside(RecoveryProgress.Remote.UNTOLD));
+        scene.recoveryProgress(beside(RecoveryProgress.RemotePrimary.UNKNOWN_TIMELINE));
         assertThat(commands(scene.decide()))
                 .containsExactly(new PostgresCommand.StartAsStandby(REMOTE));
     }
@@ -108,13 +111,13 @@ class StandbyClusterRulesTest {
         return beside(promoted(2, switched));
     }
 
-    static RecoveryProgress beside(RecoveryProgress.Remote remote) {
+    static RecoveryProgress beside(RecoveryProgress.RemotePrimary remote) {
         return new RecoveryProgress(7, true, false, null, remote);
     }
 
     /// @param switched where the other cluster's primary began its timeline.
-    private static RecoveryProgress.Remote promoted(int timeline, long switched) {
-        return new RecoveryProgress.Remote(
+    private static RecoveryProgress.RemotePrimary promoted(int timeline, long switched) {
+        return new RecoveryProgress.RemotePrimary(
                 new Timeline(timeline),
                 new TimelineHistory(
                         List.of(
@@ -141,7 +144,7 @@ class StandbyClusterRulesTest {
         Decision forked =
                 scene.recoveryProgress(
                                 beside(
-                                        new RecoveryProgress.Remote(
+                                        new RecoveryProgress.RemotePrimary(
                                                 new Timeline(1), TimelineHistory.EMPTY)))
                         .decide();
         assertThat(forked.rule()).isEqualTo(RuleId.REWIND_NOT_ALLOWED);
@@ -157,7 +160,7 @@ class StandbyClusterRulesTest {
                         .process(down());
         assertThat(commands(scene.decide()))
                 .containsExactly(new PostgresCommand.Rewind(BootstrapRules.REMOTE, REMOTE));
-        scene.operation(justFailed(Operation.Kind.REWIND, 2));
+        scene.operation(justFailed(ServerTask.TaskKind.REWIND, 2));
         assertThat(commands(scene.decide())).as("after a pause").isEmpty();
     }
 
@@ -169,16 +172,17 @@ class StandbyClusterRulesTest {
                         .config(config().standbyCluster().usePgRewind())
                         .members(member(B, MemberState.RUNNING, MemberRole.STANDBY_LEADER, 1))
                         .directory(standbyData(2, 5000));
-        for (RecoveryProgress.Remote ahead :
-                List.of(RecoveryProgress.Remote.SILENT, promoted(2, 4000))) {
+        for (RecoveryProgress.RemotePrimary ahead :
+                List.of(RecoveryProgress.RemotePrimary.UNREACHABLE, promoted(2, 4000))) {
             assertThat(scene.recoveryProgress(beside(ahead)).decide().rule())
                     .as(ahead.toString())
                     .isEqualTo(RuleId.REJOIN_AWAITS_LEADER);
         }
-        for (RecoveryProgress.Remote other :
+        for (RecoveryProgress.RemotePrimary other :
                 List.of(
-                        RecoveryProgress.Remote.UNTOLD,
-                        new RecoveryProgress.Remote(new Timeline(1), TimelineHistory.EMPTY))) {
+                        RecoveryProgress.RemotePrimary.UNKNOWN_TIMELINE,
+                        new RecoveryProgress.RemotePrimary(
+                                new Timeline(1), TimelineHistory.EMPTY))) {
             assertThat(commands(scene.recoveryProgress(beside(other)).decide()))
                     .as(other.toString())
                     .hasAtLeastOneElementOfType(PostgresCommand.Rewind.class);
@@ -197,8 +201,9 @@ class StandbyClusterRulesTest {
 
     @Test
     void theLeaderSaysWhyItGetsNothing() {
-        Trouble trouble = new Trouble(Trouble.Kind.WAL_REMOVED, "the WAL is gone");
-        Scene scene = leading().recoveryProgress(new RecoveryProgress(7, true, false, trouble));
+        RecoveryProblem problem =
+                new RecoveryProblem(RecoveryProblem.ProblemKind.WAL_REMOVED, "the WAL is gone");
+        Scene scene = leading().recoveryProgress(new RecoveryProgress(7, true, false, problem));
         assertThat(scene.decide().because()).contains("not streaming yet: the WAL is gone");
     }
 

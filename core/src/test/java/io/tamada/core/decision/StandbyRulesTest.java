@@ -14,13 +14,13 @@ import static io.tamada.core.Facts.failed;
 import static io.tamada.core.Facts.historyTo;
 import static io.tamada.core.Facts.lsn;
 import static io.tamada.core.Facts.member;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.notStreaming;
 import static io.tamada.core.Facts.primary;
 import static io.tamada.core.Facts.primaryData;
 import static io.tamada.core.Facts.primaryWithSlots;
 import static io.tamada.core.Facts.replica;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.standbyStatus;
 import static io.tamada.core.Facts.standbyWithSlots;
@@ -40,11 +40,11 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.TimelineHistory;
@@ -74,15 +74,17 @@ class StandbyRulesTest {
     @Test
     void aFastStopUnderWayIsHardenedWhenAnotherLeads() {
         Scene scene =
-                Scene.leading().lease(new LeaderLease.HeldByOther(B)).operation(running(Kind.STOP));
+                Scene.leading()
+                        .lease(new LeaderLease.HeldByOther(B))
+                        .operation(running(TaskKind.STOP));
         assertThat(commands(scene.decide())).containsExactly(STOP_NOW);
-        assertThat(commands(scene.process(silent()).decide())).containsExactly(STOP_NOW);
+        assertThat(commands(scene.process(notAnswering()).decide())).containsExactly(STOP_NOW);
         assertThat(commands(scene.process(down()).decide())).isEmpty();
     }
 
     @Test
     void becomingPrimaryIsCalledOffWhenTheLeaseIsLost() {
-        for (Kind kind : new Kind[] {Kind.PROMOTE, Kind.START_AS_PRIMARY}) {
+        for (TaskKind kind : new TaskKind[] {TaskKind.PROMOTE, TaskKind.START_AS_PRIMARY}) {
             assertThat(commands(Scene.following().operation(running(kind)).decide()))
                     .containsExactly(STOP_NOW);
         }
@@ -90,7 +92,12 @@ class StandbyRulesTest {
 
     @Test
     void aSilentServerThatIsAToolsIsLetAlone() {
-        assertThat(commands(diverged().process(silent()).operation(running(Kind.REWIND)).decide()))
+        assertThat(
+                        commands(
+                                diverged()
+                                        .process(notAnswering())
+                                        .operation(running(TaskKind.REWIND))
+                                        .decide()))
                 .isEmpty();
     }
 
@@ -107,14 +114,14 @@ class StandbyRulesTest {
                 .process(answering(standbyStatus(1, reached)));
     }
 
-    private static RecoveryProgress told(RecoveryProgress.Remote answer) {
+    private static RecoveryProgress told(RecoveryProgress.RemotePrimary answer) {
         return new RecoveryProgress(
                 7,
                 false,
                 false,
                 null,
                 null,
-                new RecoveryProgress.Told(AT_B, answer),
+                new RecoveryProgress.TimelineResponse(AT_B, answer),
                 Duration.ZERO);
     }
 
@@ -126,7 +133,8 @@ class StandbyRulesTest {
         assertThat(commands(newLeaderWithoutHistory(900).history(historyTo(2)).decide()))
                 .containsExactly(follow);
 
-        RecoveryProgress answered = told(new RecoveryProgress.Remote(timeline(2), historyTo(2)));
+        RecoveryProgress answered =
+                told(new RecoveryProgress.RemotePrimary(timeline(2), historyTo(2)));
         assertThat(commands(newLeaderWithoutHistory(900).recoveryProgress(answered).decide()))
                 .containsExactly(follow);
         assertThat(newLeaderWithoutHistory(1001).recoveryProgress(answered).decide().rule())
@@ -153,8 +161,9 @@ class StandbyRulesTest {
                 7,
                 false,
                 false,
-                new RecoveryProgress.Trouble(
-                        RecoveryProgress.Trouble.Kind.OTHER, by + " as x: ERROR: not here"));
+                new RecoveryProgress.RecoveryProblem(
+                        RecoveryProgress.RecoveryProblem.ProblemKind.OTHER,
+                        by + " as x: ERROR: not here"));
     }
 
     @Test
@@ -165,19 +174,21 @@ class StandbyRulesTest {
                         .members(member(B, MemberState.RUNNING, MemberRole.PRIMARY, 4))
                         .history(cut);
         assertThat(commands(scene.decide())).containsExactly(new PostgresCommand.AskTimeline(AT_B));
-        scene.recoveryProgress(told(new RecoveryProgress.Remote(timeline(4), historyTo(4))));
+        scene.recoveryProgress(told(new RecoveryProgress.RemotePrimary(timeline(4), historyTo(4))));
         assertThat(commands(scene.decide())).containsExactly(new PostgresCommand.Follow(AT_B));
     }
 
     @Test
     void aLeaderThatCannotBeAskedIsFollowedWhereNoCommitWaitsForAStandby() {
         Scene mute =
-                newLeaderWithoutHistory(900).recoveryProgress(told(RecoveryProgress.Remote.UNTOLD));
+                newLeaderWithoutHistory(900)
+                        .recoveryProgress(told(RecoveryProgress.RemotePrimary.UNKNOWN_TIMELINE));
         assertThat(commands(mute.decide())).containsExactly(new PostgresCommand.Follow(AT_B));
         assertThat(commands(mute.config(config().synchronous(SynchronousMode.ON)).decide()))
                 .containsExactly(new PostgresCommand.AskTimeline(AT_B));
         Scene silent =
-                newLeaderWithoutHistory(900).recoveryProgress(told(RecoveryProgress.Remote.SILENT));
+                newLeaderWithoutHistory(900)
+                        .recoveryProgress(told(RecoveryProgress.RemotePrimary.UNREACHABLE));
         assertThat(commands(silent.decide()))
                 .containsExactly(new PostgresCommand.AskTimeline(AT_B));
     }
@@ -187,7 +198,8 @@ class StandbyRulesTest {
         Scene former = diverged().config(config().usePgRewind()).history(historyTo(1));
         assertThat(commands(former.decide()))
                 .containsExactly(new PostgresCommand.AskTimeline(AT_B));
-        former.recoveryProgress(told(new RecoveryProgress.Remote(timeline(2), historyTo(2))));
+        former.recoveryProgress(
+                told(new RecoveryProgress.RemotePrimary(timeline(2), historyTo(2))));
         assertThat(commands(former.decide())).containsExactly(new PostgresCommand.Rewind(B, AT_B));
     }
 
@@ -277,7 +289,7 @@ class StandbyRulesTest {
 
     @Test
     void dataAreWipedAfterRewindingHasFailedOnlyWhereTheSettingsSaySo() {
-        Scene spent = diverged().operation(failed(Kind.REWIND, 3));
+        Scene spent = diverged().operation(failed(TaskKind.REWIND, 3));
         assertThat(commands(spent.config(config().usePgRewind()).decide()))
                 .containsExactly(new PostgresCommand.Rewind(B, AT_B));
         assertThat(commands(spent.config(config().usePgRewind().removeOnRewindFailure()).decide()))
@@ -289,7 +301,7 @@ class StandbyRulesTest {
         Scene interrupted =
                 diverged()
                         .directory(new DataDirectory.Interrupted("rewind"))
-                        .operation(failed(Kind.REWIND, 3));
+                        .operation(failed(TaskKind.REWIND, 3));
         assertThat(commands(interrupted.config(config().usePgRewind()).decide()))
                 .containsExactly(new PostgresCommand.Rewind(B, AT_B));
         assertThat(
@@ -384,9 +396,9 @@ class StandbyRulesTest {
                         .process(down());
         assertThat(commands(empty.decide()))
                 .containsExactly(new PostgresCommand.Clone(C, AT_C, AT_B));
-        assertThat(commands(empty.operation(failed(Kind.CLONE, 1)).decide()))
+        assertThat(commands(empty.operation(failed(TaskKind.CLONE, 1)).decide()))
                 .containsExactly(new PostgresCommand.Clone(B, AT_B, AT_B));
-        assertThat(commands(empty.operation(failed(Kind.CLONE, 2)).decide()))
+        assertThat(commands(empty.operation(failed(TaskKind.CLONE, 2)).decide()))
                 .containsExactly(new PostgresCommand.Clone(C, AT_C, AT_B));
     }
 

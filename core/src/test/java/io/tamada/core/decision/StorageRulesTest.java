@@ -7,11 +7,11 @@ import static io.tamada.core.Facts.answering;
 import static io.tamada.core.Facts.config;
 import static io.tamada.core.Facts.down;
 import static io.tamada.core.Facts.failed;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.primary;
 import static io.tamada.core.Facts.replica;
 import static io.tamada.core.Facts.running;
 import static io.tamada.core.Facts.saysWhyNot;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyStatus;
 import static io.tamada.core.Facts.storageFails;
 import static io.tamada.core.Facts.storageFull;
@@ -19,8 +19,8 @@ import static io.tamada.core.Facts.storageHangs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.Scene;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Storage;
 import java.time.Duration;
@@ -55,9 +55,9 @@ class StorageRulesTest {
 
     @Test
     void whatLooksLateRightAfterThePauseOfAWholeMachineMustBeSeenAgain() {
-        Scene thawed = Scene.leading().storage(storageHangs(60)).storageTroubleSeenAt(ago(1));
+        Scene thawed = Scene.leading().storage(storageHangs(60)).storageProblemSeenAt(ago(1));
         assertThat(thawed.decide().rule()).isEqualTo(RuleId.LEADER_STEADY);
-        assertThat(thawed.storageTroubleSeenAt(ago(2)).decide().rule())
+        assertThat(thawed.storageProblemSeenAt(ago(2)).decide().rule())
                 .isEqualTo(RuleId.LEADER_STORAGE_FAILS);
     }
 
@@ -65,8 +65,8 @@ class StorageRulesTest {
     void aStopThatHangsWithTheDiskLetsTheLeaseRunOut() {
         Decision decision =
                 Scene.leading()
-                        .process(silent())
-                        .operation(running(Kind.STOP))
+                        .process(notAnswering())
+                        .operation(running(TaskKind.STOP))
                         .storage(storageHangs(40))
                         .decide();
         assertThat(decision.plan()).containsExactly(STOP);
@@ -94,7 +94,7 @@ class StorageRulesTest {
     void aServerThatCannotStartWhereNoWalSegmentFitsHandsOver() {
         Scene full = Scene.leading().process(down()).storage(storageFull());
         assertThat(full.decide().rule()).isEqualTo(RuleId.LEADER_RESTART_IN_PLACE);
-        assertThat(full.operation(failed(Kind.START_AS_PRIMARY, 1)).decide().rule())
+        assertThat(full.operation(failed(TaskKind.START_AS_PRIMARY, 1)).decide().rule())
                 .isEqualTo(RuleId.LEADER_STORAGE_HANDS_OVER);
     }
 

@@ -52,7 +52,7 @@ class SwitchoverRulesTest {
     }
 
     /// A primary that leads and is asked to give its leadership to `b`.
-    static Scene asked(@Nullable Switchover begun) {
+    static Scene asked(@Nullable SwitchoverProgress begun) {
         return Scene.leading()
                 .process(answering(SyncFacts.primary("", SyncFacts.streams("b", 5000))))
                 .failover(request("a", "b"))
@@ -60,12 +60,12 @@ class SwitchoverRulesTest {
                 .switchover(begun);
     }
 
-    static Switchover begun(long from) {
-        return new Switchover(REVISION, ago(1), lsn(from), false);
+    static SwitchoverProgress begun(long from) {
+        return new SwitchoverProgress(REVISION, ago(1), lsn(from), false);
     }
 
     static Scene stopped() {
-        Switchover stopping = new Switchover(REVISION, ago(1), lsn(5000), true);
+        SwitchoverProgress stopping = new SwitchoverProgress(REVISION, ago(1), lsn(5000), true);
         return asked(stopping)
                 .directory(primaryData(ControlState.SHUT_DOWN, 1, 6000))
                 .process(down());
@@ -87,14 +87,15 @@ class SwitchoverRulesTest {
         assertThat(asked(begun(4000)).decide().plan()).contains(STOP);
         assertThat(asked(null).decide().remember())
                 .containsExactly(
-                        new Remember.Request(new Switchover(REVISION, NOW, lsn(5000), false)));
+                        new MemoryUpdate.SwitchoverStep(
+                                new SwitchoverProgress(REVISION, NOW, lsn(5000), false)));
         assertThat(asked(begun(4000)).decide().remember())
-                .containsExactly(new Remember.Request(begun(4000).whileStopping()));
+                .containsExactly(new MemoryUpdate.SwitchoverStep(begun(4000).whileStopping()));
     }
 
     @Test
     void aCheckpointThatTakesTooLongIsNotWaitedFor() {
-        Switchover stuck = new Switchover(REVISION, ago(60), lsn(4500), false);
+        SwitchoverProgress stuck = new SwitchoverProgress(REVISION, ago(60), lsn(4500), false);
         assertThat(asked(stuck).decide().plan()).contains(STOP);
     }
 
@@ -103,7 +104,7 @@ class SwitchoverRulesTest {
         Scene scene = asked(begun(4000)).process(answering(SyncFacts.primary("")));
         assertThat(scene.decide().plan()).doesNotContain(STOP);
         assertThat(scene.decide().because()).contains("does not stream yet");
-        Switchover longAgo = new Switchover(REVISION, ago(10), lsn(4000), false);
+        SwitchoverProgress longAgo = new SwitchoverProgress(REVISION, ago(10), lsn(4000), false);
         assertThat(scene.switchover(longAgo).decide().plan()).contains(STOP);
         assertThat(
                         asked(begun(4000))
@@ -118,7 +119,7 @@ class SwitchoverRulesTest {
 
     @Test
     void whatWasBegunForAnotherRequestDoesNotCount() {
-        Switchover other = new Switchover(REVISION - 1, ago(60), lsn(0), true);
+        SwitchoverProgress other = new SwitchoverProgress(REVISION - 1, ago(60), lsn(0), true);
         assertThat(asked(other).decide().plan()).contains(CHECKPOINT).doesNotContain(STOP);
     }
 
@@ -153,7 +154,7 @@ class SwitchoverRulesTest {
                 lagging.config(config().maximumLag(100)).peers(standbyPeer(B, 4899)).decide();
         assertThat(behind.because()).contains("b is 101 bytes behind");
         assertThat(behind.plan()).contains(CLEAR).doesNotContain(STOP);
-        Switchover longAgo = new Switchover(REVISION, ago(5), lsn(4000), false);
+        SwitchoverProgress longAgo = new SwitchoverProgress(REVISION, ago(5), lsn(4000), false);
         Decision silent =
                 asked(longAgo).peers(new PeerReport.Unreachable(B, "connection refused")).decide();
         assertThat(silent.because()).contains("b cannot be asked (connection refused)");
@@ -168,9 +169,9 @@ class SwitchoverRulesTest {
         Decision waits = asked(begun(4000)).peers(silent).decide();
         assertThat(waits.rule()).isEqualTo(RuleId.SWITCHOVER_PREPARES);
         assertThat(waits.plan()).doesNotContain(STOP, CLEAR);
-        Switchover longAgo = new Switchover(REVISION, ago(5), lsn(4000), false);
+        SwitchoverProgress longAgo = new SwitchoverProgress(REVISION, ago(5), lsn(4000), false);
         assertThat(asked(longAgo).peers(silent).decide().plan()).contains(CLEAR);
-        Switchover stopping = new Switchover(REVISION, ago(1), lsn(4000), true);
+        SwitchoverProgress stopping = new SwitchoverProgress(REVISION, ago(1), lsn(4000), true);
         assertThat(asked(stopping).peers(silent).decide().plan()).contains(STOP);
     }
 

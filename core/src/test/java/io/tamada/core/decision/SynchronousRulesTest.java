@@ -32,11 +32,11 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.lease.LeaderLease;
-import io.tamada.core.postgres.ClientGate;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.PostgresCommand.SetSynchronousStandbys;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.time.Monotonic;
 import java.util.List;
@@ -83,7 +83,7 @@ class SynchronousRulesTest {
         Decision decision = leading(status).sync(ALONE).synchronous(settled("", 4000)).decide();
         assertThat(decision.rule()).isEqualTo(RuleId.SYNC_SETS_NAMES);
         assertThat(commands(decision))
-                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientGate.OPEN));
+                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientAdmission.OPEN));
         assertThat(writes(decision)).isEmpty();
     }
 
@@ -128,13 +128,13 @@ class SynchronousRulesTest {
                         .synchronous(settled("2 (b,c)", 4000))
                         .decide();
         SynchronousMemory memory = settled("2 (b,c)", 4000).planned(sent.plan(), NOW);
-        assertThat(memory.sight()).isNull();
+        assertThat(memory.observed()).isNull();
         assertThat(
                         memory.seen(
                                         A,
                                         published(0, "b"),
                                         SyncFacts.primary("2 (b,c)", streams("b", 5000)))
-                                .sight())
+                                .observed())
                 .isNull();
     }
 
@@ -156,12 +156,12 @@ class SynchronousRulesTest {
                         .synchronous(settled("", 4000));
         scene.members(primary(A), standby(B), Facts.ofPatroni(standby(C), "3.3.2"));
         assertThat(commands(scene.decide()))
-                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientGate.OPEN));
+                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientAdmission.OPEN));
         scene.members(primary(A), standby(B), Facts.ofPatroni(standby(C), "4.0.7"));
         assertThat(commands(scene.decide()))
                 .containsExactly(
                         new SetSynchronousStandbys(
-                                new StandbyNames(1, List.of("b", "c")), ClientGate.OPEN));
+                                new StandbyNames(1, List.of("b", "c")), ClientAdmission.OPEN));
     }
 
     @Test
@@ -174,7 +174,7 @@ class SynchronousRulesTest {
         assertThat(commands(scene.decide()))
                 .containsExactly(
                         new SetSynchronousStandbys(
-                                new StandbyNames(1, List.of("b", "c")), ClientGate.OPEN));
+                                new StandbyNames(1, List.of("b", "c")), ClientAdmission.OPEN));
         scene.process(
                         answering(
                                 SyncFacts.primary(
@@ -198,14 +198,14 @@ class SynchronousRulesTest {
         assertThat(commands(scene.decide()))
                 .containsExactly(
                         new SetSynchronousStandbys(
-                                StandbyNames.all(List.of("b", "c")), ClientGate.OPEN));
+                                StandbyNames.all(List.of("b", "c")), ClientAdmission.OPEN));
     }
 
     private static SynchronousMemory missing(String name) {
         SynchronousMemory memory = settled("\"b\"", 4000);
         TreeMap<String, Monotonic> since = new TreeMap<>();
         since.put(name, ago(11));
-        return new SynchronousMemory(null, memory.sight(), memory.listening(), since);
+        return new SynchronousMemory(null, memory.observed(), memory.listening(), since);
     }
 
     @Test
@@ -239,7 +239,8 @@ class SynchronousRulesTest {
                         .sync(ALONE)
                         .synchronous(settled("", 4000));
         assertThat(commands(scene.decide()))
-                .containsExactly(new SetSynchronousStandbys(StandbyNames.ANYONE, ClientGate.OPEN));
+                .containsExactly(
+                        new SetSynchronousStandbys(StandbyNames.ANYONE, ClientAdmission.OPEN));
     }
 
     @Test
@@ -252,7 +253,8 @@ class SynchronousRulesTest {
         assertThat(scene.decide().rule()).isEqualTo(RuleId.SYNC_SETS_NAMES);
         assertThat(scene.decide().plan().getFirst()).isEqualTo(new Action.RenewLease());
         assertThat(commands(scene.decide()))
-                .containsExactly(new SetSynchronousStandbys(StandbyNames.ANYONE, ClientGate.OPEN));
+                .containsExactly(
+                        new SetSynchronousStandbys(StandbyNames.ANYONE, ClientAdmission.OPEN));
     }
 
     @Test
@@ -261,12 +263,12 @@ class SynchronousRulesTest {
                 leading(SyncFacts.primary("\"b\""))
                         .sync(published(0, "b"))
                         .synchronous(missing("b"));
-        scene.unprovenRenewals(1);
+        scene.unconfirmedRenewals(1);
         assertThat(writes(scene.decide())).isEmpty();
         scene.lease(new LeaderLease.Held(in(9)));
         assertThat(scene.decide().rule()).isEqualTo(RuleId.LEADER_TOO_LATE);
         assertThat(writes(scene.decide())).isEmpty();
-        scene.unprovenRenewals(0).lease(new LeaderLease.Held(in(25))).process(down());
+        scene.unconfirmedRenewals(0).lease(new LeaderLease.Held(in(25))).process(down());
         assertThat(writes(scene.decide())).isEmpty();
     }
 
@@ -296,7 +298,7 @@ class SynchronousRulesTest {
     private static Scene vetoed() {
         return leading(standbyStatus(1, 5000))
                 .directory(Facts.standbyData(1, 5000))
-                .operation(justFailed(Operation.Kind.PRE_PROMOTE, 1))
+                .operation(justFailed(ServerTask.TaskKind.PRE_PROMOTE, 1))
                 .sync(ALONE);
     }
 
@@ -362,13 +364,14 @@ class SynchronousRulesTest {
                         .directory(Facts.standbyData(1, 5000))
                         .config(config().synchronous(SynchronousMode.ON).strict());
         assertThat(commands(scene.decide()))
-                .containsExactly(new SetSynchronousStandbys(StandbyNames.BLOCKED, ClientGate.OPEN));
+                .containsExactly(
+                        new SetSynchronousStandbys(StandbyNames.BLOCKED, ClientAdmission.OPEN));
         scene.process(
                 answering(
                         SyncFacts.with(
                                 standbyStatus(1, 5000),
                                 StandbyNames.BLOCKED.text(),
-                                ClientGate.OPEN)));
+                                ClientAdmission.OPEN)));
         assertThat(commands(scene.decide()))
                 .containsExactly(new PostgresCommand.Promote(Facts.timeline(2)));
     }
@@ -384,7 +387,7 @@ class SynchronousRulesTest {
         assertThat(commands(decision))
                 .containsExactly(
                         new SetSynchronousStandbys(
-                                new StandbyNames(1, List.of("b", "c")), ClientGate.SHUT),
+                                new StandbyNames(1, List.of("b", "c")), ClientAdmission.SHUT),
                         new PostgresCommand.StartAsPrimary());
     }
 
@@ -399,7 +402,8 @@ class SynchronousRulesTest {
                 .containsSubsequence(
                         write(ALONE),
                         new Action.Instance(
-                                new SetSynchronousStandbys(StandbyNames.NONE, ClientGate.OPEN)),
+                                new SetSynchronousStandbys(
+                                        StandbyNames.NONE, ClientAdmission.OPEN)),
                         new Action.Instance(new PostgresCommand.StartAsPrimary()));
     }
 
@@ -414,7 +418,7 @@ class SynchronousRulesTest {
         scene.process(answering(gated("\"b\"", streams("b", 5000))));
         assertThat(scene.decide().rule()).isEqualTo(RuleId.GATE_OPENS);
         assertThat(commands(scene.decide()))
-                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientGate.OPEN));
+                .containsExactly(new SetSynchronousStandbys(B_ONLY, ClientAdmission.OPEN));
     }
 
     @Test
@@ -424,7 +428,8 @@ class SynchronousRulesTest {
         assertThat(commands(scene.decide())).isEmpty();
         scene.sync(ALONE);
         assertThat(commands(scene.decide()))
-                .containsExactly(new SetSynchronousStandbys(StandbyNames.NONE, ClientGate.OPEN));
+                .containsExactly(
+                        new SetSynchronousStandbys(StandbyNames.NONE, ClientAdmission.OPEN));
     }
 
     @Test
@@ -459,15 +464,17 @@ class SynchronousRulesTest {
     @Test
     void aCommandThatIsPendingCountsAsInForceAndASightBeginsAfterIt() {
         List<Action> plan =
-                List.of(new Action.Instance(new SetSynchronousStandbys(B_ONLY, ClientGate.OPEN)));
+                List.of(
+                        new Action.Instance(
+                                new SetSynchronousStandbys(B_ONLY, ClientAdmission.OPEN)));
         SynchronousMemory pending = settled("", 1).planned(plan, ago(1));
         ServerStatus status = SyncFacts.primary("\"b\"", streams("b", 5000));
         SynchronousMemory seen = pending.seen(A, ALONE, status).seen(A, ALONE, status);
-        assertThat(pending.inForce(SyncFacts.primary(""))).isEqualTo(B_ONLY);
+        assertThat(pending.effective(SyncFacts.primary(""))).isEqualTo(B_ONLY);
         assertThat(seen.command()).isNull();
-        assertThat(seen.sight())
+        assertThat(seen.observed())
                 .isEqualTo(
-                        new SynchronousMemory.Sight(
+                        new SynchronousMemory.ObservedNames(
                                 B_ONLY,
                                 SyncFacts.primary("").postmasterStart(),
                                 NOW,
@@ -480,11 +487,12 @@ class SynchronousRulesTest {
     @Test
     void namesThatTheServerHasNotTakenCountAndAreSentAgain() {
         Action alone =
-                new Action.Instance(new SetSynchronousStandbys(StandbyNames.NONE, ClientGate.OPEN));
+                new Action.Instance(
+                        new SetSynchronousStandbys(StandbyNames.NONE, ClientAdmission.OPEN));
         ServerStatus former = SyncFacts.primary("\"b\"", streams("b", 5000));
         SynchronousMemory memory =
                 settled("\"b\"", 1).planned(List.of(alone), ago(3)).seen(A, ALONE, former);
-        assertThat(memory.inForce(former)).isEqualTo(StandbyNames.NONE);
+        assertThat(memory.effective(former)).isEqualTo(StandbyNames.NONE);
         Scene scene = leading(former).sync(ALONE).synchronous(memory);
         assertThat(writes(scene.decide())).as("nobody else may be elected").isEmpty();
         assertThat(commands(scene.decide())).isNotEmpty();
@@ -497,14 +505,14 @@ class SynchronousRulesTest {
         ServerStatus busy = SyncFacts.checkpointing("\"b\"", streams("b", 5000));
         ServerStatus idle = SyncFacts.primary("\"b\"", streams("b", 5000));
         SynchronousMemory memory = settled("", 1).seen(A, ALONE, busy).seen(A, ALONE, busy);
-        assertThat(memory.sight()).isNull();
+        assertThat(memory.observed()).isNull();
         memory = memory.seen(A, ALONE, idle);
-        assertThat(memory.sight()).as("what was written counts from the next answer").isNull();
+        assertThat(memory.observed()).as("what was written counts from the next answer").isNull();
         memory = memory.seen(A, ALONE, idle);
-        assertThat(memory.sight()).isNotNull();
-        assertThat(memory.seen(A, ALONE, busy).sight())
+        assertThat(memory.observed()).isNotNull();
+        assertThat(memory.seen(A, ALONE, busy).observed())
                 .as("once it knows that commits wait, other names need no checkpointer")
-                .isEqualTo(memory.sight());
+                .isEqualTo(memory.observed());
     }
 
     @Test
@@ -515,16 +523,16 @@ class SynchronousRulesTest {
                         List.of(
                                 new Action.Instance(
                                         new SetSynchronousStandbys(
-                                                StandbyNames.NONE, ClientGate.OPEN))),
+                                                StandbyNames.NONE, ClientAdmission.OPEN))),
                         ago(5));
         memory =
                 memory.planned(
                         List.of(
                                 new Action.Instance(
-                                        new SetSynchronousStandbys(B_ONLY, ClientGate.OPEN))),
+                                        new SetSynchronousStandbys(B_ONLY, ClientAdmission.OPEN))),
                         ago(4));
         ServerStatus busy = SyncFacts.checkpointing("\"b\"", streams("b", 5000));
-        assertThat(memory.seen(A, ALONE, busy).seen(A, ALONE, busy).sight()).isNull();
+        assertThat(memory.seen(A, ALONE, busy).seen(A, ALONE, busy).observed()).isNull();
     }
 
     @Test
@@ -532,7 +540,7 @@ class SynchronousRulesTest {
         SynchronousMemory former =
                 new SynchronousMemory(null, null, "another run", new TreeMap<>());
         ServerStatus busy = SyncFacts.checkpointing("\"b\"", streams("b", 5000));
-        assertThat(former.seen(A, ALONE, busy).sight()).isNull();
+        assertThat(former.seen(A, ALONE, busy).observed()).isNull();
     }
 
     @Test
@@ -548,6 +556,6 @@ class SynchronousRulesTest {
         assertThat(commands(scene.decide()))
                 .containsExactly(
                         new SetSynchronousStandbys(
-                                StandbyNames.all(List.of("c")), ClientGate.OPEN));
+                                StandbyNames.all(List.of("c")), ClientAdmission.OPEN));
     }
 }

@@ -6,35 +6,35 @@ import static io.tamada.core.Facts.answering;
 import static io.tamada.core.Facts.down;
 import static io.tamada.core.Facts.failed;
 import static io.tamada.core.Facts.in;
+import static io.tamada.core.Facts.notAnswering;
 import static io.tamada.core.Facts.primaryStatus;
 import static io.tamada.core.Facts.running;
-import static io.tamada.core.Facts.silent;
 import static io.tamada.core.Facts.standbyData;
 import static io.tamada.core.Facts.standbyStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.Storage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DisarmingTest {
 
-    private static final Operation NOTHING = new Operation.None();
+    private static final ServerTask NOTHING = new ServerTask.None();
 
-    private static boolean isSafe(ServerProcess process, Operation operation) {
-        return Disarming.isSafe(new LocalPostgres(standbyData(1, 5000), process, operation));
+    private static boolean isSafe(ServerProcess process, ServerTask task) {
+        return Disarming.isSafe(new LocalPostgres(standbyData(1, 5000), process, task));
     }
 
     @Test
     void aServerInRecoveryMayGoUnguarded() {
         assertThat(isSafe(answering(standbyStatus(1, 5000)), NOTHING)).isTrue();
-        assertThat(isSafe(answering(standbyStatus(1, 5000)), running(Kind.START_AS_STANDBY)))
+        assertThat(isSafe(answering(standbyStatus(1, 5000)), running(TaskKind.START_AS_STANDBY)))
                 .isTrue();
     }
 
@@ -45,31 +45,34 @@ class DisarmingTest {
 
     @Test
     void whatDoesNotAnswerMayNotWhateverItsFilesSay() {
-        assertThat(isSafe(silent(), NOTHING)).isFalse();
-        assertThat(isSafe(silent(), running(Kind.STOP))).isFalse();
+        assertThat(isSafe(notAnswering(), NOTHING)).isFalse();
+        assertThat(isSafe(notAnswering(), running(TaskKind.STOP))).isFalse();
     }
 
     @Test
     void whenNoProcessIsLeftNothingNeedsToBeEnded() {
         assertThat(isSafe(down(), NOTHING)).isTrue();
-        assertThat(isSafe(down(), failed(Kind.START_AS_PRIMARY, 1))).isTrue();
+        assertThat(isSafe(down(), failed(TaskKind.START_AS_PRIMARY, 1))).isTrue();
     }
 
     @Test
     void whatIsAboutToMakeAPrimaryKeepsTheGuard() {
-        assertThat(isSafe(down(), running(Kind.START_AS_PRIMARY))).isFalse();
-        assertThat(isSafe(answering(standbyStatus(1, 5000)), running(Kind.PROMOTE))).isFalse();
+        assertThat(isSafe(down(), running(TaskKind.START_AS_PRIMARY))).isFalse();
+        assertThat(isSafe(answering(standbyStatus(1, 5000)), running(TaskKind.PROMOTE))).isFalse();
     }
 
     @Test
     void aPromotionThatHasFailedMayStillComeTrue() {
-        assertThat(isSafe(answering(standbyStatus(1, 5000)), failed(Kind.PROMOTE, 1))).isFalse();
+        assertThat(isSafe(answering(standbyStatus(1, 5000)), failed(TaskKind.PROMOTE, 1)))
+                .isFalse();
     }
 
     @Test
     void neitherAFailedStopNorAnythingElseTakesTheRequestBack() {
-        for (Operation since : List.of(NOTHING, failed(Kind.STOP, 1), running(Kind.STOP))) {
-            for (ServerProcess process : List.of(answering(standbyStatus(1, 5000)), silent())) {
+        for (ServerTask since :
+                List.of(NOTHING, failed(TaskKind.STOP, 1), running(TaskKind.STOP))) {
+            for (ServerProcess process :
+                    List.of(answering(standbyStatus(1, 5000)), notAnswering())) {
                 LocalPostgres asked =
                         new LocalPostgres(
                                 standbyData(1, 5000),
@@ -91,9 +94,9 @@ class DisarmingTest {
     @Test
     void anAnswerFromBeforeThePromotionSaysNothing() {
         ServerProcess inRecovery = answering(standbyStatus(1, 5000));
-        assertThat(isSafe(inRecovery, new Operation.Succeeded(Kind.PROMOTE, in(1)))).isFalse();
-        assertThat(isSafe(inRecovery, new Operation.Succeeded(Kind.PROMOTE, NOW))).isTrue();
-        assertThat(isSafe(inRecovery, new Operation.Succeeded(Kind.REWIND, in(1)))).isTrue();
-        assertThat(isSafe(inRecovery, new Operation.Succeeded(Kind.PROMOTE, ago(5)))).isTrue();
+        assertThat(isSafe(inRecovery, new ServerTask.Succeeded(TaskKind.PROMOTE, in(1)))).isFalse();
+        assertThat(isSafe(inRecovery, new ServerTask.Succeeded(TaskKind.PROMOTE, NOW))).isTrue();
+        assertThat(isSafe(inRecovery, new ServerTask.Succeeded(TaskKind.REWIND, in(1)))).isTrue();
+        assertThat(isSafe(inRecovery, new ServerTask.Succeeded(TaskKind.PROMOTE, ago(5)))).isTrue();
     }
 }

@@ -33,23 +33,23 @@ import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.decision.RuleId;
-import io.tamada.core.failsafe.FailsafeAnswer;
-import io.tamada.core.failsafe.FailsafeBoard.Reply;
+import io.tamada.core.failsafe.FailsafeResponse;
+import io.tamada.core.failsafe.FailsafeState.AcknowledgementResult;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.order.OrderBoard;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.order.ServerRequestSlot;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.ReadResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
@@ -64,8 +64,8 @@ import org.junit.jupiter.api.Test;
 class FailsafeLoopTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);
-    private static final FailsafeAnswer B_CONSENTS = new FailsafeAnswer.Accepted("b", null);
-    private static final FailsafeAnswer C_CONSENTS = new FailsafeAnswer.Accepted("c", null);
+    private static final FailsafeResponse B_CONSENTS = new FailsafeResponse.Accepted("b", null);
+    private static final FailsafeResponse C_CONSENTS = new FailsafeResponse.Accepted("c", null);
 
     private final FakeStore store = new FakeStore();
     private final FakePostgres postgres = new FakePostgres(primaryServer());
@@ -85,7 +85,7 @@ class FailsafeLoopTest {
         if (loop == null) {
             loop =
                     new HaLoop(
-                            new HaLoop.Ports(
+                            new HaLoop.LoopPorts(
                                     store,
                                     postgres,
                                     (members, timeout) -> {
@@ -94,7 +94,7 @@ class FailsafeLoopTest {
                                     },
                                     fencing,
                                     knowledge.ports(),
-                                    new OrderBoard(),
+                                    new ServerRequestSlot(),
                                     new NoPoolers(),
                                     () -> now,
                                     journal()),
@@ -102,7 +102,7 @@ class FailsafeLoopTest {
                             config -> config,
                             ClusterConfig.DEFAULTS,
                             deadline,
-                            new SnapshotBoard());
+                            new SnapshotHolder());
         }
         return loop;
     }
@@ -115,7 +115,7 @@ class FailsafeLoopTest {
             }
 
             @Override
-            public void timingChanged(LeaseTiming inForce, ClusterConfig wanted) {}
+            public void timingChanged(LeaseTiming effective, ClusterConfig wanted) {}
 
             @Override
             public void fencing(@Nullable String missing) {}
@@ -129,14 +129,14 @@ class FailsafeLoopTest {
         return new LocalPostgres(
                 primaryData(ControlState.IN_PRODUCTION, 1, 100),
                 answering(primaryStatus(1, 5000)),
-                new Operation.None());
+                new ServerTask.None());
     }
 
     private static LocalPostgres standbyServer() {
         return new LocalPostgres(
                 standbyData(1, 5000),
                 answering(streamingFrom(AT_B, 1, 5000)),
-                new Operation.None());
+                new ServerTask.None());
     }
 
     /// A leader's record runs out with its key.
@@ -146,7 +146,7 @@ class FailsafeLoopTest {
                         .filter(member -> leader != null || !member.name().equals(B))
                         .toList();
         store.read =
-                new ReadOutcome.View(
+                new ReadResult.View(
                         ClusterView.EMPTY
                                 .with()
                                 .revision(1)
@@ -163,7 +163,7 @@ class FailsafeLoopTest {
     }
 
     private void isSilent() {
-        store.read = new ReadOutcome.Unreachable("no answer");
+        store.read = new ReadResult.Unreachable("no answer");
     }
 
     private RuleId tickAt(long seconds) {
@@ -176,9 +176,9 @@ class FailsafeLoopTest {
     /// Leads, with a renewal proven at second zero.
     private void lead() {
         shows(A);
-        store.renewal = new RenewOutcome.Renewed(NOW, TTL);
+        store.renewal = new RenewResult.Renewed(NOW, TTL);
         tickAt(0);
-        postgres.begun.clear();
+        postgres.submitted.clear();
     }
 
     private boolean writableAt(long seconds) {
@@ -195,7 +195,7 @@ class FailsafeLoopTest {
         assertThat(knowledge.asked).containsExactly(urls(B, C));
         assertThat(writableAt(41)).isTrue();
         assertThat(writableAt(42)).isFalse();
-        assertThat(fencing.told).endsWith("42");
+        assertThat(fencing.calls).endsWith("42");
         assertThat(tickAt(15)).isEqualTo(RuleId.FAILSAFE_KEEPS);
         assertThat(knowledge.asked).hasSize(1);
     }
@@ -208,12 +208,12 @@ class FailsafeLoopTest {
         for (int second = 6; second < 300; second += 6) {
             tickAt(second);
         }
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
         assertThat(writableAt(320)).isTrue();
-        knowledge.answers = List.of(B_CONSENTS, new FailsafeAnswer.Missing("c", "no answer"));
+        knowledge.answers = List.of(B_CONSENTS, new FailsafeResponse.Missing("c", "no answer"));
         assertThat(tickAt(310)).isEqualTo(RuleId.FAILSAFE_ASKS);
         assertThat(tickAt(314)).isEqualTo(RuleId.STORE_SILENT_DEADLINE_REACHED);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
     }
 
     /// The worst moment for etcd to go: a reading has been answered late, and then nothing is.
@@ -221,7 +221,7 @@ class FailsafeLoopTest {
     void silenceAfterALateReadingLeavesTimeToAskTheOthers() {
         lead();
         knowledge.answers = List.of(B_CONSENTS, C_CONSENTS);
-        store.renewal = new RenewOutcome.Unknown("no answer");
+        store.renewal = new RenewResult.Unknown("no answer");
         store.onRead = () -> now = now.plus(Duration.ofMillis(4_900));
         store.beforeRenewalIsAnswered = () -> now = now.plus(store.renewalTimeout);
         assertThat(tickAt(10)).isEqualTo(RuleId.LEADER_STEADY);
@@ -230,7 +230,7 @@ class FailsafeLoopTest {
         now = now.plus(Duration.ofMillis(100));
         loop().tick();
         assertThat(rules.getLast()).isEqualTo(RuleId.FAILSAFE_ASKS);
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
         assertThat(writableAt(47)).isTrue();
     }
 
@@ -239,7 +239,7 @@ class FailsafeLoopTest {
         lead();
         isSilent();
         knowledge.answers =
-                List.of(B_CONSENTS, new FailsafeAnswer.Accepted("c", Duration.ofSeconds(20)));
+                List.of(B_CONSENTS, new FailsafeResponse.Accepted("c", Duration.ofSeconds(20)));
         tickAt(12);
         assertThat(writableAt(31)).isTrue();
         assertThat(writableAt(32)).isFalse();
@@ -249,7 +249,7 @@ class FailsafeLoopTest {
     void oneMissingAnswerMovesNothing() {
         lead();
         isSilent();
-        knowledge.answers = List.of(B_CONSENTS, new FailsafeAnswer.Missing("c", "no answer"));
+        knowledge.answers = List.of(B_CONSENTS, new FailsafeResponse.Missing("c", "no answer"));
         tickAt(12);
         assertThat(writableAt(29)).isTrue();
         assertThat(writableAt(30)).isFalse();
@@ -279,7 +279,7 @@ class FailsafeLoopTest {
     @Test
     void whoeverAWriteThatMayStillArriveWouldNameIsAskedAsWell() {
         key = urls(A, B);
-        store.failsafe = new WriteOutcome.Unknown("no answer");
+        store.failsafe = new WriteResult.Unknown("no answer");
         lead();
         isSilent();
         tickAt(12);
@@ -288,7 +288,7 @@ class FailsafeLoopTest {
         keyRevision = 71;
         members = List.of(primary(A), replica(B));
         shows(A);
-        store.renewal = new RenewOutcome.Unknown("no answer");
+        store.renewal = new RenewResult.Unknown("no answer");
         tickAt(13);
         isSilent();
         tickAt(17);
@@ -303,13 +303,13 @@ class FailsafeLoopTest {
         tickAt(12);
         tickAt(24);
         shows(null);
-        store.acquisition = new AcquireOutcome.Unknown("no answer");
+        store.acquisition = new AcquireResult.Unknown("no answer");
         assertThat(tickAt(36)).isEqualTo(RuleId.RACE_PRIMARY_CONTINUES);
         assertThat(writableAt(50)).isTrue();
-        store.acquisition = new AcquireOutcome.Acquired(in(37), TTL);
+        store.acquisition = new AcquireResult.Acquired(in(37), TTL);
         tickAt(37);
         assertThat(writableAt(66)).isTrue();
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
     }
 
     @Test
@@ -319,14 +319,14 @@ class FailsafeLoopTest {
         knowledge.answers = List.of(B_CONSENTS, C_CONSENTS);
         tickAt(5);
         shows(A);
-        store.renewal = new RenewOutcome.Renewed(in(8), TTL);
+        store.renewal = new RenewResult.Renewed(in(8), TTL);
         tickAt(8);
         assertThat(writableAt(37)).isTrue();
-        store.renewal = new RenewOutcome.Lost("the leader key is gone");
+        store.renewal = new RenewResult.Lost("the leader key is gone");
         tickAt(18);
         assertThat(writableAt(34)).isTrue();
         assertThat(writableAt(35)).isFalse();
-        assertThat(fencing.told).as("the guard hears it too").endsWith("38", "35");
+        assertThat(fencing.calls).as("the guard hears it too").endsWith("38", "35");
     }
 
     @Test
@@ -346,15 +346,18 @@ class FailsafeLoopTest {
         shows(B);
         tickAt(0);
         shows(null);
-        store.acquisition = new AcquireOutcome.Acquired(in(1), TTL);
+        store.acquisition = new AcquireResult.Acquired(in(1), TTL);
         store.onRead =
-                () -> assertThat(knowledge.board.ask(B, now)).isInstanceOf(Reply.Accepted.class);
+                () ->
+                        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                                .isInstanceOf(AcknowledgementResult.Accepted.class);
         assertThat(tickAt(1)).isEqualTo(RuleId.RACE_CONSENTED);
         assertThat(store.calls).doesNotContain("acquire");
         store.onRead = () -> {};
         assertThat(tickAt(30)).isEqualTo(RuleId.RACE_CONSENTED);
         assertThat(tickAt(31)).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
-        assertThat(knowledge.board.ask(B, now)).isEqualTo(new Reply.Leading());
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isEqualTo(new AcknowledgementResult.Leading());
     }
 
     /// The one that it has consented to may have written until the end, and a peer that answered
@@ -364,9 +367,10 @@ class FailsafeLoopTest {
         postgres.local = standbyServer();
         shows(B);
         tickAt(0);
-        assertThat(knowledge.board.ask(B, now)).isInstanceOf(Reply.Accepted.class);
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isInstanceOf(AcknowledgementResult.Accepted.class);
         shows(null);
-        store.acquisition = new AcquireOutcome.Acquired(in(31), TTL);
+        store.acquisition = new AcquireResult.Acquired(in(31), TTL);
         peersTake = Duration.ofSeconds(2);
         assertThat(tickAt(29)).isEqualTo(RuleId.RACE_CONSENTED);
         assertThat(tickAt(31)).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
@@ -377,11 +381,12 @@ class FailsafeLoopTest {
         postgres.local = standbyServer();
         shows(B);
         tickAt(0);
-        assertThat(knowledge.board.ask(B, now)).isInstanceOf(Reply.Accepted.class);
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isInstanceOf(AcknowledgementResult.Accepted.class);
         shows(A);
-        store.renewal = new RenewOutcome.Renewed(in(1), TTL);
+        store.renewal = new RenewResult.Renewed(in(1), TTL);
         assertThat(tickAt(1)).isEqualTo(RuleId.LEADER_PROMOTES);
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
     }
 
     @Test
@@ -391,7 +396,8 @@ class FailsafeLoopTest {
         shows(B);
         tickAt(0);
         tickAt(1);
-        assertThat(knowledge.board.ask(B, now)).isEqualTo(new Reply.Disabled());
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isEqualTo(new AcknowledgementResult.Disabled());
         knowledge.durable =
                 new ClusterRecord(
                         SYSTEM,
@@ -401,10 +407,11 @@ class FailsafeLoopTest {
                         timeline(1),
                         0,
                         null,
-                        new ClusterRecord.Failsafe(true, TTL),
-                        ClusterRecord.Said.NOTHING);
+                        new ClusterRecord.RecordedFailsafe(true, TTL),
+                        ClusterRecord.LastLeaderState.EMPTY);
         tickAt(2);
-        assertThat(knowledge.board.ask(B, now)).isEqualTo(new Reply.Accepted(TTL));
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isEqualTo(new AcknowledgementResult.Accepted(TTL));
     }
 
     @Test
@@ -418,15 +425,16 @@ class FailsafeLoopTest {
                         timeline(1),
                         0,
                         null,
-                        new ClusterRecord.Failsafe(true, TTL),
-                        ClusterRecord.Said.NOTHING);
+                        new ClusterRecord.RecordedFailsafe(true, TTL),
+                        ClusterRecord.LastLeaderState.EMPTY);
         knowledge.earlier = record;
         knowledge.durable = record;
         postgres.local = standbyServer();
         isSilent();
         tickAt(0);
-        assertThat(knowledge.board.ask(B, now)).isEqualTo(new Reply.Accepted(TTL));
-        assertThat(knowledge.board.terms().known()).isEqualTo(urls(A, B));
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isEqualTo(new AcknowledgementResult.Accepted(TTL));
+        assertThat(knowledge.failsafeState.terms().known()).isEqualTo(urls(A, B));
         shows(null);
         assertThat(tickAt(29)).isEqualTo(RuleId.RACE_CONSENTED);
         assertThat(tickAt(30)).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
@@ -440,15 +448,16 @@ class FailsafeLoopTest {
         endInOrder(1);
         ClusterRecord left = knowledge.durable;
         assertThat(left == null ? null : left.failsafe())
-                .isEqualTo(new ClusterRecord.Failsafe(true, TTL, true));
-        assertThat(knowledge.board.ask(B, now)).isEqualTo(new Reply.Disabled());
+                .isEqualTo(new ClusterRecord.RecordedFailsafe(true, TTL, true));
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isEqualTo(new AcknowledgementResult.Disabled());
 
         knowledge.earlier = left;
         loop = null;
         loop();
         assertThat(knowledge.durable == null ? null : knowledge.durable.failsafe())
                 .as("the next life may be bound again")
-                .isEqualTo(new ClusterRecord.Failsafe(true, TTL));
+                .isEqualTo(new ClusterRecord.RecordedFailsafe(true, TTL));
         postgres.local = standbyServer();
         shows(null);
         assertThat(tickAt(3)).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
@@ -459,16 +468,17 @@ class FailsafeLoopTest {
         postgres.local = standbyServer();
         shows(B);
         tickAt(0);
-        assertThat(knowledge.board.ask(B, now)).isInstanceOf(Reply.Accepted.class);
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isInstanceOf(AcknowledgementResult.Accepted.class);
         endInOrder(1);
         assertThat(knowledge.durable == null ? null : knowledge.durable.failsafe())
-                .isEqualTo(new ClusterRecord.Failsafe(true, TTL));
+                .isEqualTo(new ClusterRecord.RecordedFailsafe(true, TTL));
     }
 
     private void endInOrder(int second) {
         loop().requestShutdown();
         postgres.local =
-                new LocalPostgres(postgres.local.directory(), Facts.down(), new Operation.None());
+                new LocalPostgres(postgres.local.directory(), Facts.down(), new ServerTask.None());
         tickAt(second);
         assertThat(loop().exit()).isNotNull();
     }
@@ -482,7 +492,7 @@ class FailsafeLoopTest {
         assertThat(record == null ? new TreeMap<>() : record.members()).isEqualTo(urls(A, B, C));
         assertThat(record == null ? null : record.leader()).isEqualTo(B);
         assertThat(record == null ? null : record.failsafe())
-                .isEqualTo(new ClusterRecord.Failsafe(true, TTL));
+                .isEqualTo(new ClusterRecord.RecordedFailsafe(true, TTL));
     }
 
     @Test
@@ -490,7 +500,8 @@ class FailsafeLoopTest {
         postgres.local = standbyServer();
         shows(B);
         tickAt(0);
-        assertThat(knowledge.board.ask(B, now)).isInstanceOf(Reply.Accepted.class);
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isInstanceOf(AcknowledgementResult.Accepted.class);
         settings = config();
         shows(B);
         tickAt(1);
@@ -499,6 +510,7 @@ class FailsafeLoopTest {
         tickAt(31);
         assertThat(knowledge.durable == null ? null : knowledge.durable.failsafe().on())
                 .isEqualTo(false);
-        assertThat(knowledge.board.ask(B, now)).isEqualTo(new Reply.Disabled());
+        assertThat(knowledge.failsafeState.requestAcknowledgement(B, now))
+                .isEqualTo(new AcknowledgementResult.Disabled());
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 final class FakeFencing implements Fencing {
 
     /// The deadlines in seconds from the beginning, and "off" for a disarming.
-    final List<String> told = new ArrayList<>();
+    final List<String> calls = new ArrayList<>();
 
     FencingStatus status = FencingStatus.OFF;
     Runnable onArm = () -> {};
@@ -25,14 +25,14 @@ final class FakeFencing implements Fencing {
 
     @Override
     public Armed arm(WriteDeadline.Term term) {
-        told.add(String.valueOf(Facts.NOW.until(term.mayWriteUntil()).toSeconds()));
+        calls.add(String.valueOf(Facts.NOW.until(term.mayWriteUntil()).toSeconds()));
         onArm.run();
         return answer;
     }
 
     @Override
     public boolean disarm() {
-        told.add("off");
+        calls.add("off");
         return standsDown;
     }
 }

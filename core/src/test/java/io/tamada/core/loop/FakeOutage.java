@@ -2,9 +2,9 @@ package io.tamada.core.loop;
 
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
-import io.tamada.core.failsafe.FailsafeAnswer;
-import io.tamada.core.failsafe.FailsafeBoard;
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
+import io.tamada.core.failsafe.FailsafeResponse;
+import io.tamada.core.failsafe.FailsafeState;
 import io.tamada.core.port.ClusterRecords;
 import io.tamada.core.port.FailsafePeers;
 import java.time.Duration;
@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
 /// Others who consent as the test says, and a disk that keeps what it is given.
 final class FakeOutage implements FailsafePeers, ClusterRecords {
 
-    final FailsafeBoard board = new FailsafeBoard();
+    final FailsafeState failsafeState = new FailsafeState();
     final List<SortedMap<String, String>> asked = new ArrayList<>();
-    List<FailsafeAnswer> answers = List.of();
+    List<FailsafeResponse> answers = List.of();
     Runnable beforeAnswers = () -> {};
     @Nullable ClusterRecord earlier;
     @Nullable ClusterRecord durable;
     @Nullable ClusterConfig config;
     boolean diskWorks = true;
 
-    StoreLossPorts ports() {
-        return new StoreLossPorts(this, board, this, _ -> config);
+    DcsOutagePorts ports() {
+        return new DcsOutagePorts(this, failsafeState, this, _ -> config);
     }
 
     @Override
-    public List<FailsafeAnswer> ask(
-            FailsafeCall call, SortedMap<String, String> members, Duration timeout) {
+    public List<FailsafeResponse> requestAcknowledgements(
+            FailsafeRequest call, SortedMap<String, String> members, Duration timeout) {
         asked.add(members);
         beforeAnswers.run();
         return answers;

@@ -10,11 +10,11 @@ import java.util.List;
 /// An instance that is as the test says, and remembers what was asked of it.
 final class FakePostgres implements PostgresControl {
 
-    final List<PostgresCommand> begun = new ArrayList<>();
+    final List<PostgresCommand> submitted = new ArrayList<>();
     final List<ClusterConfig> configured = new ArrayList<>();
     LocalPostgres local;
     Runnable onBegin = () -> {};
-    Begun answer = new Begun.Accepted();
+    SubmitResult answer = new SubmitResult.Accepted();
 
     FakePostgres(LocalPostgres local) {
         this.local = local;
@@ -26,8 +26,8 @@ final class FakePostgres implements PostgresControl {
     }
 
     @Override
-    public Begun begin(PostgresCommand command) {
-        begun.add(command);
+    public SubmitResult begin(PostgresCommand command) {
+        submitted.add(command);
         onBegin.run();
         return answer;
     }

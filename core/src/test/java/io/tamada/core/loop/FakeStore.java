@@ -17,134 +17,134 @@ import java.util.SortedMap;
 /// A store that answers what the test has put in, and remembers what it was asked.
 final class FakeStore implements ClusterStore {
 
-    static final WriteOutcome DONE = new WriteOutcome.Done();
+    static final WriteResult DONE = new WriteResult.Done();
 
     final List<String> calls = new ArrayList<>();
     final List<Duration> timeouts = new ArrayList<>();
-    ReadOutcome read = new ReadOutcome.View(ClusterView.EMPTY, false, false);
-    RenewOutcome renewal = new RenewOutcome.Unknown("not set");
-    AcquireOutcome acquisition = new AcquireOutcome.Unknown("not set");
-    WriteOutcome session = DONE;
-    WriteOutcome publication = DONE;
-    WriteOutcome release = DONE;
-    WriteOutcome config = DONE;
-    WriteOutcome pauseEnd = DONE;
-    WriteOutcome status = DONE;
-    WriteOutcome sync = DONE;
-    WriteOutcome failsafe = DONE;
+    ReadResult read = new ReadResult.View(ClusterView.EMPTY, false, false);
+    RenewResult renewal = new RenewResult.Unknown("not set");
+    AcquireResult acquisition = new AcquireResult.Unknown("not set");
+    WriteResult session = DONE;
+    WriteResult publication = DONE;
+    WriteResult release = DONE;
+    WriteResult config = DONE;
+    WriteResult pauseEnd = DONE;
+    WriteResult status = DONE;
+    WriteResult sync = DONE;
+    WriteResult failsafe = DONE;
     Duration readTimeout = Duration.ZERO;
     Duration renewalTimeout = Duration.ZERO;
     Runnable onRead = () -> {};
-    WriteOutcome rebuild = DONE;
+    WriteResult rebuild = DONE;
     Runnable beforeRenewalIsAnswered = () -> {};
 
-    private <T> T answer(String call, Duration timeout, T outcome) {
+    private <T> T answer(String call, Duration timeout, T result) {
         calls.add(call);
         timeouts.add(timeout);
-        return outcome;
+        return result;
     }
 
     @Override
-    public ReadOutcome read(Duration timeout) {
+    public ReadResult read(Duration timeout) {
         readTimeout = timeout;
         onRead.run();
         return answer("read", timeout, read);
     }
 
     @Override
-    public WriteOutcome keepSession(Duration ttl, Duration timeout) {
+    public WriteResult keepSession(Duration ttl, Duration timeout) {
         return answer("keepSession " + ttl.toSeconds(), timeout, session);
     }
 
     @Override
-    public RenewOutcome renewLeadership(Duration ttl, Duration timeout) {
+    public RenewResult renewLeadership(Duration ttl, Duration timeout) {
         renewalTimeout = timeout;
         beforeRenewalIsAnswered.run();
         return answer("renew " + ttl.toSeconds(), timeout, renewal);
     }
 
     @Override
-    public AcquireOutcome acquireLeadership(ClusterView seen, Duration ttl, Duration timeout) {
+    public AcquireResult acquireLeadership(ClusterView seen, Duration ttl, Duration timeout) {
         return answer("acquire", timeout, acquisition);
     }
 
     @Override
-    public AcquireOutcome adoptLeadership(ClusterView seen, Duration ttl, Duration timeout) {
+    public AcquireResult adoptLeadership(ClusterView seen, Duration ttl, Duration timeout) {
         return answer("adopt", timeout, acquisition);
     }
 
     @Override
-    public WriteOutcome releaseLeadership(Duration timeout) {
+    public WriteResult releaseLeadership(Duration timeout) {
         return answer("release", timeout, release);
     }
 
     @Override
-    public WriteOutcome publishMember(Member member, Duration timeout) {
+    public WriteResult publishMember(Member member, Duration timeout) {
         return answer("publish", timeout, publication);
     }
 
     @Override
-    public WriteOutcome claimInitialization(Duration timeout) {
+    public WriteResult claimInitialization(Duration timeout) {
         return answer("claim", timeout, DONE);
     }
 
     @Override
-    public WriteOutcome completeInitialization(SystemIdentifier system, Duration timeout) {
+    public WriteResult completeInitialization(SystemIdentifier system, Duration timeout) {
         return answer("complete", timeout, DONE);
     }
 
     @Override
-    public WriteOutcome abandonInitialization(Duration timeout) {
+    public WriteResult abandonInitialization(Duration timeout) {
         return answer("abandon", timeout, DONE);
     }
 
     @Override
-    public WriteOutcome claimRebuild(Duration timeout) {
+    public WriteResult claimRebuild(Duration timeout) {
         return answer("claim rebuild", timeout, rebuild);
     }
 
     @Override
-    public WriteOutcome releaseRebuild(Duration timeout) {
+    public WriteResult releaseRebuild(Duration timeout) {
         return answer("release rebuild", timeout, DONE);
     }
 
     @Override
-    public WriteOutcome createConfig(String json, Duration timeout) {
+    public WriteResult createConfig(String json, Duration timeout) {
         return answer("config " + json, timeout, config);
     }
 
     @Override
-    public WriteOutcome endPause(PauseNote note, Duration timeout) {
+    public WriteResult endPause(PauseNote note, Duration timeout) {
         return answer("end pause " + note.text(), timeout, pauseEnd);
     }
 
     @Override
-    public WriteOutcome writeStatus(ClusterStatus status, Duration timeout) {
+    public WriteResult writeStatus(ClusterStatus status, Duration timeout) {
         return answer("status", timeout, this.status);
     }
 
     @Override
-    public WriteOutcome writeSync(SyncState wanted, long seenRevision, Duration timeout) {
+    public WriteResult writeSync(SyncState wanted, long seenRevision, Duration timeout) {
         return answer("sync " + wanted + " " + seenRevision, timeout, sync);
     }
 
     @Override
-    public WriteOutcome writeHistory(TimelineHistory history, Duration timeout) {
+    public WriteResult writeHistory(TimelineHistory history, Duration timeout) {
         return answer("history " + history.entries().getLast().at(), timeout, DONE);
     }
 
     @Override
-    public WriteOutcome claimTimeline(Timeline timeline, Duration timeout) {
+    public WriteResult claimTimeline(Timeline timeline, Duration timeout) {
         return answer("timeline " + timeline, timeout, DONE);
     }
 
     @Override
-    public WriteOutcome clearFailover(long seenRevision, Duration timeout) {
+    public WriteResult clearFailover(long seenRevision, Duration timeout) {
         return answer("clear " + seenRevision, timeout, DONE);
     }
 
     @Override
-    public WriteOutcome writeFailsafe(
+    public WriteResult writeFailsafe(
             SortedMap<String, String> urls, long seenRevision, Duration timeout) {
         return answer("failsafe " + urls.keySet() + " at " + seenRevision, timeout, failsafe);
     }

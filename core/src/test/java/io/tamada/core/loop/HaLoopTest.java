@@ -45,12 +45,12 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.order.OrderBoard;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ClusterStore;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.ReadResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.Fencing;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.PeerProbe;
@@ -58,8 +58,8 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
@@ -76,7 +76,7 @@ class HaLoopTest {
     private final FakeStore store = new FakeStore();
     private final FakePostgres postgres = new FakePostgres(primaryServer());
     private final WriteDeadline deadline = new WriteDeadline();
-    private final SnapshotBoard board = new SnapshotBoard();
+    private final SnapshotHolder snapshots = new SnapshotHolder();
     private final List<RuleId> rules = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final List<String> lostRaces = new ArrayList<>();
@@ -98,15 +98,15 @@ class HaLoopTest {
         int timeline = 1;
     }
 
-    private final OrderBoard orders = new OrderBoard();
+    private final ServerRequestSlot serverRequests = new ServerRequestSlot();
     private final HaLoop loop =
             new HaLoop(
-                    new HaLoop.Ports(
+                    new HaLoop.LoopPorts(
                             store,
                             postgres,
                             new PeerProbe() {
                                 @Override
-                                public List<PeerReport> ask(
+                                public List<PeerReport> query(
                                         List<Member> members, Duration timeout) {
                                     peerTimeouts.add(timeout);
                                     members.forEach(member -> asked.add(member.name()));
@@ -115,7 +115,7 @@ class HaLoopTest {
                             },
                             fencing,
                             knowledge.ports(),
-                            orders,
+                            serverRequests,
                             new NoPoolers(),
                             new TimeSource() {
                                 @Override
@@ -136,8 +136,8 @@ class HaLoopTest {
 
                                 @Override
                                 public void timingChanged(
-                                        LeaseTiming inForce, ClusterConfig wanted) {
-                                    timings.add(inForce);
+                                        LeaseTiming effective, ClusterConfig wanted) {
+                                    timings.add(effective);
                                 }
 
                                 @Override
@@ -159,25 +159,25 @@ class HaLoopTest {
                     config -> config,
                     ClusterConfig.DEFAULTS,
                     deadline,
-                    board);
+                    snapshots);
 
     private static LocalPostgres primaryServer() {
         return new LocalPostgres(
                 primaryData(ControlState.IN_PRODUCTION, 1, 100),
                 answering(primaryStatus(1, 5000)),
-                new Operation.None());
+                new ServerTask.None());
     }
 
     private static LocalPostgres standbyServer() {
         return new LocalPostgres(
                 standbyData(1, 5000),
                 answering(streamingFrom(AT_B, 1, 5000)),
-                new Operation.None());
+                new ServerTask.None());
     }
 
     private static LocalPostgres downServer() {
         return new LocalPostgres(
-                primaryData(ControlState.SHUT_DOWN, 1, 100), down(), new Operation.None());
+                primaryData(ControlState.SHUT_DOWN, 1, 100), down(), new ServerTask.None());
     }
 
     /// A leader's record runs out with its key.
@@ -197,11 +197,11 @@ class HaLoopTest {
                         .history(historyTo(settings.timeline))
                         .status(new ClusterStatus(lsn(5000), new TreeMap<>(), List.of()))
                         .build();
-        store.read = new ReadOutcome.View(view, A.equals(leader), false);
+        store.read = new ReadResult.View(view, A.equals(leader), false);
     }
 
     private void isSilent() {
-        store.read = new ReadOutcome.Unreachable("no answer");
+        store.read = new ReadResult.Unreachable("no answer");
     }
 
     private Duration tickAt(long seconds) {
@@ -215,7 +215,7 @@ class HaLoopTest {
     }
 
     private LeaderLease lease() {
-        Snapshot snapshot = board.latest();
+        Snapshot snapshot = snapshots.latest();
         assertThat(snapshot).isNotNull();
         return snapshot == null ? new LeaderLease.Unknown() : snapshot.lease();
     }
@@ -223,7 +223,7 @@ class HaLoopTest {
     /// Leads, with a renewal proven at second zero.
     private void lead() {
         shows(A);
-        store.renewal = new RenewOutcome.Renewed(NOW, Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(NOW, Duration.ofSeconds(30));
         tickAt(0);
         assertThat(deadline.covers(in(10))).isTrue();
     }
@@ -242,7 +242,7 @@ class HaLoopTest {
                         shows(B);
                     }
                     postgres.local =
-                            new LocalPostgres(standbyData(2, 9000), down(), new Operation.None());
+                            new LocalPostgres(standbyData(2, 9000), down(), new ServerTask.None());
                 };
 
         tickAt(0);
@@ -256,14 +256,14 @@ class HaLoopTest {
         assertThat(whyNoRestart(0)).contains("neither guard nor watchdog");
         fencing.status =
                 new FencingStatus(
-                        new FencingStatus.Rung(
-                                FencingStatus.Mode.AUTOMATIC,
-                                FencingStatus.State.ARMED,
+                        new FencingStatus.Layer(
+                                FencingStatus.FencingMode.AUTOMATIC,
+                                FencingStatus.LayerState.ARMED,
                                 null,
                                 null,
                                 0,
                                 0),
-                        FencingStatus.Rung.OFF);
+                        FencingStatus.Layer.OFF);
         tickAt(1);
         assertThat(whyNoRestart(10)).isNull();
         assertThat(whyNoRestart(11)).contains("too little time");
@@ -274,7 +274,7 @@ class HaLoopTest {
 
     private @Nullable String whyNoRestart(long second) {
         return AgentRestart.whyNot(
-                Objects.requireNonNull(board.latest()), deadline.current(), in(second));
+                Objects.requireNonNull(snapshots.latest()), deadline.current(), in(second));
     }
 
     @Test
@@ -283,9 +283,9 @@ class HaLoopTest {
         isSilent();
         tickAt(19);
         assertThat(lastRule()).isEqualTo(RuleId.STORE_SILENT_LEASE_GOOD);
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
         tickAt(20);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
         assertThat(lease()).isEqualTo(new LeaderLease.Unconfirmed(in(30)));
     }
 
@@ -296,24 +296,25 @@ class HaLoopTest {
         tickAt(30);
         assertThat(deadline.current()).isNull();
         assertThat(lease()).isEqualTo(new LeaderLease.Unknown());
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.IMMEDIATE));
+        assertThat(postgres.submitted)
+                .containsExactly(new PostgresCommand.Stop(StopMode.IMMEDIATE));
     }
 
     @Test
     void aLeaderWhoseRenewalsAreNeverProvenStopsThoughTheStoreShowsItsKey() {
         lead();
-        store.renewal = new RenewOutcome.Unknown("another term");
+        store.renewal = new RenewResult.Unknown("another term");
         tickAt(10);
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
         tickAt(20);
         assertThat(lastRule()).isEqualTo(RuleId.LEADER_TOO_LATE);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
     }
 
     @Test
     void aLeaderThatSleptLongRenewsBeforeItGivesUp() {
         lead();
-        store.renewal = new RenewOutcome.Renewed(in(100), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(in(100), Duration.ofSeconds(30));
         tickAt(100);
         assertThat(lastRule()).isEqualTo(RuleId.LEADER_STEADY);
         assertThat(deadline.covers(in(129))).isTrue();
@@ -330,16 +331,16 @@ class HaLoopTest {
                 new LocalPostgres(
                         standbyData(1, 900),
                         answering(Facts.notStreaming(AT_B, 1, 1001)),
-                        new Operation.None());
+                        new ServerTask.None());
         tickAt(0);
         assertThat(lastRule()).isEqualTo(RuleId.STANDBY_DIVERGED);
         postgres.local =
                 new LocalPostgres(
                         standbyData(2, 5000),
                         answering(streamingFrom(AT_B, 2, 5000)),
-                        new Operation.None());
+                        new ServerTask.None());
         tickAt(10);
-        postgres.local = new LocalPostgres(standbyData(2, 5000), down(), new Operation.None());
+        postgres.local = new LocalPostgres(standbyData(2, 5000), down(), new ServerTask.None());
         tickAt(20);
         assertThat(lastRule()).isEqualTo(RuleId.REJOIN_AS_STANDBY);
     }
@@ -350,18 +351,19 @@ class HaLoopTest {
         shows(B);
         tickAt(1);
         assertThat(deadline.current()).isNull();
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.IMMEDIATE));
+        assertThat(postgres.submitted)
+                .containsExactly(new PostgresCommand.Stop(StopMode.IMMEDIATE));
     }
 
     @Test
     void aLeaderKeyDeletedByHandIsTakenBackByThePrimary() {
         lead();
         shows(null);
-        store.acquisition = new AcquireOutcome.Acquired(in(1), Duration.ofSeconds(30));
+        store.acquisition = new AcquireResult.Acquired(in(1), Duration.ofSeconds(30));
         tickAt(1);
         assertThat(lastRule()).isEqualTo(RuleId.RACE_PRIMARY_CONTINUES);
         assertThat(deadline.covers(in(30))).isTrue();
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
         assertThat(peerTimeouts).containsExactly(Duration.ofMillis(250));
     }
 
@@ -383,11 +385,12 @@ class HaLoopTest {
     void aPromotionFollowsTheWonLeaseAtOnce() {
         postgres.local = standbyServer();
         shows(null);
-        store.acquisition = new AcquireOutcome.Acquired(NOW, Duration.ofSeconds(30));
+        store.acquisition = new AcquireResult.Acquired(NOW, Duration.ofSeconds(30));
         assertThat(tickAt(0)).isZero();
         shows(A);
         tickAt(0);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Promote(new Timeline(2)));
+        assertThat(postgres.submitted)
+                .containsExactly(new PostgresCommand.Promote(new Timeline(2)));
         assertThat(store.calls).containsExactly("read", "timeline 2");
     }
 
@@ -395,9 +398,9 @@ class HaLoopTest {
     void aMemberRecordThatIsRefusedDoesNotKeepAPrimaryFromComingBack() {
         lead();
         postgres.local = downServer();
-        store.publication = new WriteOutcome.Refused("etcdserver: mvcc: database space exceeded");
+        store.publication = new WriteResult.Refused("etcdserver: mvcc: database space exceeded");
         tickAt(1);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.StartAsPrimary());
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.StartAsPrimary());
     }
 
     @Test
@@ -409,7 +412,7 @@ class HaLoopTest {
     @Test
     void aPlanThatFailsForEverDoesNotSpin() {
         lead();
-        store.renewal = new RenewOutcome.Unknown("no answer");
+        store.renewal = new RenewResult.Unknown("no answer");
         Duration slept = Duration.ZERO;
         for (int i = 0; i < 10; i++) {
             Duration sleep = tickAt(6);
@@ -422,16 +425,16 @@ class HaLoopTest {
     @Test
     void rulesThatHandTheTurnToEachOtherForEverDoNotSpin() {
         postgres.local = standbyServer();
-        store.acquisition = new AcquireOutcome.Acquired(NOW, Duration.ofSeconds(30));
+        store.acquisition = new AcquireResult.Acquired(NOW, Duration.ofSeconds(30));
         Duration slept = Duration.ZERO;
         for (int i = 0; i < 40; i++) {
             // The key is gone again each time it was won, and an earlier life's is there instead.
             ClusterView view = ClusterView.EMPTY;
             shows(i % 2 == 0 ? null : A);
-            if (store.read instanceof ReadOutcome.View(var shown, _, _)) {
+            if (store.read instanceof ReadResult.View(var shown, _, _)) {
                 view = shown;
             }
-            store.read = new ReadOutcome.View(view, false, false);
+            store.read = new ReadResult.View(view, false, false);
             slept = slept.plus(tickAt(0));
         }
         assertThat(rules).contains(RuleId.RACE_WON_BY_RIGHT, RuleId.LEADER_ADOPTS_FORMER_LIFE);
@@ -445,11 +448,11 @@ class HaLoopTest {
                 new LocalPostgres(
                         postgres.local.directory(),
                         answering(primaryStatus(1, 6000)),
-                        new Operation.None());
+                        new ServerTask.None());
         assertThat(store.calls).contains("status");
         tickAt(2);
         assertThat(store.calls).doesNotContain("status");
-        store.renewal = new RenewOutcome.Renewed(in(7), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(in(7), Duration.ofSeconds(30));
         tickAt(7);
         assertThat(store.calls).contains("status");
     }
@@ -458,9 +461,9 @@ class HaLoopTest {
     void shuttingDownRenewsTheLeaseUntilTheServerIsDownAndOnlyThenGivesItAway() {
         lead();
         loop.requestShutdown();
-        store.renewal = new RenewOutcome.Renewed(in(20), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(in(20), Duration.ofSeconds(30));
         tickAt(20);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
         assertThat(store.calls).contains("renew 30").doesNotContain("release");
         postgres.local = downServer();
         tickAt(21);
@@ -474,7 +477,7 @@ class HaLoopTest {
     void aStoreThatRefusesTheFarewellDoesNotKeepTheAgentFromEnding() {
         shows(null);
         postgres.local = downServer();
-        store.publication = new WriteOutcome.Refused("no session");
+        store.publication = new WriteResult.Refused("no session");
         loop.requestShutdown();
         tickAt(0);
         assertThat(loop.exit()).isNotNull();
@@ -487,13 +490,13 @@ class HaLoopTest {
                 new LocalPostgres(
                         new DataDirectory.Unusable("the control file cannot be read"),
                         answering(primaryStatus(1, 5000)),
-                        new Operation.None());
+                        new ServerTask.None());
         tickAt(1);
         assertThat(loop.exit()).isNull();
         tickAt(2);
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
+        assertThat(postgres.submitted).containsExactly(new PostgresCommand.Stop(StopMode.FAST));
         postgres.local =
-                new LocalPostgres(postgres.local.directory(), down(), new Operation.None());
+                new LocalPostgres(postgres.local.directory(), down(), new ServerTask.None());
         tickAt(3);
         assertThat(store.calls).endsWith("release");
         shows(null);
@@ -509,7 +512,7 @@ class HaLoopTest {
         lead();
         postgres.local = downServer();
         tickAt(1);
-        store.renewal = new RenewOutcome.Renewed(in(302), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(in(302), Duration.ofSeconds(30));
         tickAt(302);
         assertThat(lastRule()).isEqualTo(RuleId.LEADER_HANDS_OVER);
         assertThat(store.calls).contains("release");
@@ -526,7 +529,7 @@ class HaLoopTest {
         lead();
         postgres.local = downServer();
         tickAt(1);
-        store.renewal = new RenewOutcome.Renewed(in(302), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(in(302), Duration.ofSeconds(30));
         tickAt(302);
         assertThat(lastRule()).isEqualTo(RuleId.LEADER_HANDS_OVER);
         postgres.local = standbyServer();
@@ -554,7 +557,7 @@ class HaLoopTest {
         fencing.status = Facts.guardMissing(Facts.ago(11));
         shows(B);
         tickAt(0);
-        Snapshot snapshot = board.latest();
+        Snapshot snapshot = snapshots.latest();
         assertThat(snapshot).isNotNull();
         assertThat(snapshot == null ? null : snapshot.whyNot()).contains("guard");
     }
@@ -563,7 +566,7 @@ class HaLoopTest {
         postgres.local = local;
         shows(B);
         tickAt(0);
-        Snapshot snapshot = board.latest();
+        Snapshot snapshot = snapshots.latest();
         assertThat(snapshot).isNotNull();
         return snapshot == null ? null : snapshot.whyNot();
     }
@@ -582,14 +585,14 @@ class HaLoopTest {
                                 new LocalPostgres(
                                         standbyData(1, 5000),
                                         down(),
-                                        Facts.justFailed(Operation.Kind.START_AS_STANDBY, 2))))
+                                        Facts.justFailed(ServerTask.TaskKind.START_AS_STANDBY, 2))))
                 .startsWith("its server does not start: ");
         assertThat(
                         whyNotBeside(
                                 new LocalPostgres(
                                         standbyData(1, 5000),
-                                        Facts.silent(),
-                                        new Operation.None())))
+                                        Facts.notAnswering(),
+                                        new ServerTask.None())))
                 .isEqualTo("its server does not answer yet");
     }
 
@@ -600,7 +603,7 @@ class HaLoopTest {
                 new LocalPostgres(
                         standbyData(1, 3000),
                         answering(streamingFrom(AT_B, 1, 3000)),
-                        new Operation.None());
+                        new ServerTask.None());
         assertThat(whyNotBeside(late))
                 .isEqualTo(
                         "it is 2000 bytes behind the last known position of the leader;"
@@ -614,7 +617,7 @@ class HaLoopTest {
                                 new LocalPostgres(
                                         new DataDirectory.Empty(),
                                         down(),
-                                        Facts.running(Operation.Kind.CLONE))))
+                                        Facts.running(ServerTask.TaskKind.CLONE))))
                 .isEqualTo("its data are to be replaced by a new copy");
     }
 
@@ -625,7 +628,7 @@ class HaLoopTest {
         lead();
         settings.members = List.of(primary(A), replica(B));
         shows(A);
-        store.renewal = new RenewOutcome.Renewed(in(1), Duration.ofSeconds(5));
+        store.renewal = new RenewResult.Renewed(in(1), Duration.ofSeconds(5));
         tickAt(1);
         tickAt(2);
         assertThat(timings).hasSize(2);
@@ -638,13 +641,13 @@ class HaLoopTest {
     @Test
     void theGuardIsArmedByTheFirstProvenRenewalAndKeepsTheLastDeadlineOfALostLease() {
         lead();
-        assertThat(fencing.told).containsExactly("30");
+        assertThat(fencing.calls).containsExactly("30");
         shows(B);
         tickAt(1);
-        assertThat(fencing.told).containsExactly("30");
+        assertThat(fencing.calls).containsExactly("30");
         postgres.local = downServer();
         tickAt(2);
-        assertThat(fencing.told).containsExactly("30", "off");
+        assertThat(fencing.calls).containsExactly("30", "off");
     }
 
     @Test
@@ -652,14 +655,14 @@ class HaLoopTest {
         lead();
         settings.config = config().pause();
         shows(A);
-        store.renewal = new RenewOutcome.Renewed(in(6), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(in(6), Duration.ofSeconds(30));
         tickAt(6);
-        assertThat(fencing.told).containsExactly("30", "off");
+        assertThat(fencing.calls).containsExactly("30", "off");
         settings.config = config();
         shows(A);
-        store.renewal = new RenewOutcome.Unknown("no answer");
+        store.renewal = new RenewResult.Unknown("no answer");
         tickAt(12);
-        assertThat(fencing.told).containsExactly("30", "off", "36");
+        assertThat(fencing.calls).containsExactly("30", "off", "36");
     }
 
     @Test
@@ -678,14 +681,14 @@ class HaLoopTest {
         fencing.status = guardMissing(NOW);
         shows(B);
         tickAt(0);
-        Snapshot snapshot = board.latest();
+        Snapshot snapshot = snapshots.latest();
         assertThat(snapshot == null ? null : snapshot.whyNot()).contains("guard is required");
     }
 
     @Test
     void aStepThatFailsIsToldToTheJournal() {
         lead();
-        store.renewal = new RenewOutcome.Unknown("another term");
+        store.renewal = new RenewResult.Unknown("another term");
         tickAt(10);
         assertThat(failures).containsExactly("another term");
     }
@@ -693,11 +696,11 @@ class HaLoopTest {
     @Test
     void aRaceThatAnotherHasWonIsNoFailure() {
         shows(null);
-        store.acquisition = new AcquireOutcome.Refused("the leader is b");
+        store.acquisition = new AcquireResult.Refused("the leader is b");
         tickAt(0);
         assertThat(lostRaces).containsExactly("the leader is b");
         assertThat(failures).isEmpty();
-        store.acquisition = new AcquireOutcome.Unknown("no answer");
+        store.acquisition = new AcquireResult.Unknown("no answer");
         tickAt(1);
         assertThat(failures).containsExactly("no answer");
     }
@@ -707,7 +710,7 @@ class HaLoopTest {
         postgres.local = standbyServer();
         settings.config = config().pause().pauseNote(new PauseNote(null, "soon", 10_000L));
         shows(B);
-        store.pauseEnd = new ClusterStore.WriteOutcome.Unknown("no answer");
+        store.pauseEnd = new ClusterStore.WriteResult.Unknown("no answer");
         assertThat(tickAt(69)).isEqualTo(Duration.ofSeconds(1));
         assertThat(store.calls).doesNotContain("end pause until soon");
         assertThat(tickAt(70)).isPositive();

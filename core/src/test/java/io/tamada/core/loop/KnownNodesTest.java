@@ -3,15 +3,15 @@ package io.tamada.core.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.MemberName;
-import io.tamada.core.membership.Greeting;
-import io.tamada.core.membership.LastingName;
-import io.tamada.core.membership.LocationAnswer;
-import io.tamada.core.membership.LocationAnswer.Location;
+import io.tamada.core.membership.DiscoveryResult;
+import io.tamada.core.membership.DiscoveryResult.Location;
+import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
+import io.tamada.core.membership.StableHostName;
 import io.tamada.core.membership.ThisNode;
-import io.tamada.core.port.Greeters;
+import io.tamada.core.port.HandshakePeers;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,13 +28,13 @@ class KnownNodesTest {
     private static final String INNER = "172.17.0.2";
     private static final ThisNode ME = called(null);
 
-    private static final List<LocationAnswer> LIST =
+    private static final List<DiscoveryResult> LIST =
             List.of(
-                    new LocationAnswer.Listed(
+                    new DiscoveryResult.Listed(
                             "list",
                             List.of(new Location(INNER, 0), new Location("172.17.0.3", 0))));
 
-    private static ThisNode called(@Nullable LastingName lasting) {
+    private static ThisNode called(@Nullable StableHostName lasting) {
         return new ThisNode(
                 SELF,
                 new MemberName("node1"),
@@ -74,7 +74,7 @@ class KnownNodesTest {
 
     @Test
     void aNameThatOutlastsTheAddressTakesItsPlaceWhereTheAddressIsUsed() {
-        ThisNode container = called(new LastingName(INNER, "db-1"));
+        ThisNode container = called(new StableHostName(INNER, "db-1"));
 
         assertThat(met(List.of(INNER), INNER).address(container).host()).isEqualTo("db-1");
         assertThat(met(List.of("203.0.113.7"), "203.0.113.7").address(container).host())
@@ -89,16 +89,16 @@ class KnownNodesTest {
         NodeId present = new NodeId("2".repeat(32));
         Map<String, NodeId> residents = new HashMap<>(Map.of(INNER, SELF, "172.17.0.3", former));
         KnownNodes knownNodes = new KnownNodes(_ -> LIST, new Residents(residents));
-        knownNodes.ask();
-        knownNodes.greet(ME, List.of(), null, new Monotonic(0), 0);
+        knownNodes.discover();
+        knownNodes.handshake(ME, List.of(), null, new Monotonic(0), 0);
         assertThat(knownNodes.places(ME, List.of()).get("172.17.0.3")).containsExactly(former);
 
         residents.remove("172.17.0.3");
-        knownNodes.greet(ME, List.of(), null, new Monotonic(1), 0);
+        knownNodes.handshake(ME, List.of(), null, new Monotonic(1), 0);
         assertThat(knownNodes.places(ME, List.of()).get("172.17.0.3")).containsExactly(former);
 
         residents.put("172.17.0.3", present);
-        knownNodes.greet(ME, List.of(), null, new Monotonic(2), 0);
+        knownNodes.handshake(ME, List.of(), null, new Monotonic(2), 0);
         assertThat(knownNodes.places(ME, List.of()).get("172.17.0.3")).containsExactly(present);
     }
 
@@ -119,8 +119,8 @@ class KnownNodesTest {
                 new KnownNodes(
                         _ -> LIST,
                         new Residents(Map.of(INNER, SELF, "172.17.0.3", other, "db-2", other)));
-        knownNodes.ask();
-        knownNodes.greet(ME, List.of(record), null, new Monotonic(0), 0);
+        knownNodes.discover();
+        knownNodes.handshake(ME, List.of(record), null, new Monotonic(0), 0);
 
         var places = knownNodes.places(ME, List.of(record));
         assertThat(places.get("172.17.0.3")).containsExactly(other);
@@ -132,33 +132,33 @@ class KnownNodesTest {
         List<Location> locations = listed.stream().map(host -> new Location(host, 0)).toList();
         KnownNodes knownNodes =
                 new KnownNodes(
-                        _ -> List.of(new LocationAnswer.Listed("list", locations)),
+                        _ -> List.of(new DiscoveryResult.Listed("list", locations)),
                         new Residents(
                                 Stream.of(ours)
                                         .collect(Collectors.toMap(host -> host, _ -> SELF))));
-        knownNodes.ask();
-        knownNodes.greet(ME, List.of(), null, new Monotonic(0), 0);
+        knownNodes.discover();
+        knownNodes.handshake(ME, List.of(), null, new Monotonic(0), 0);
         return knownNodes;
     }
 
     /// Who answers at which host.
-    private record Residents(Map<String, NodeId> byHost) implements Greeters {
+    private record Residents(Map<String, NodeId> byHost) implements HandshakePeers {
 
         @Override
-        public void answerWith(Greeting own) {}
+        public void setOwnHandshake(Handshake own) {}
 
         @Override
-        public List<Met> greet(List<Door> doors, Duration timeout) {
+        public List<HandshakeResult> handshake(List<NodeEndpoint> doors, Duration timeout) {
             return doors.stream().map(this::reached).toList();
         }
 
-        private Met reached(Door door) {
-            NodeId who = byHost.get(door.host());
-            return new Met(
-                    door,
+        private HandshakeResult reached(NodeEndpoint endpoint) {
+            NodeId who = byHost.get(endpoint.host());
+            return new HandshakeResult(
+                    endpoint,
                     who == null
                             ? null
-                            : new Greeting(
+                            : new Handshake(
                                     who,
                                     ME.name(),
                                     ME.address(),
@@ -170,7 +170,7 @@ class KnownNodesTest {
         }
 
         @Override
-        public List<NodeAddress> silent(List<NodeAddress> addresses, Duration timeout) {
+        public List<NodeAddress> unreachable(List<NodeAddress> addresses, Duration timeout) {
             return addresses;
         }
     }

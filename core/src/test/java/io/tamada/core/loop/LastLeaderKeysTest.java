@@ -140,8 +140,8 @@ class LastLeaderKeysTest {
                         timeline(timeline),
                         1,
                         null,
-                        new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                        new ClusterRecord.Said(lsn(5000), SYNC)));
+                        new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                        new ClusterRecord.LastLeaderState(lsn(5000), SYNC)));
     }
 
     @Test
@@ -160,7 +160,7 @@ class LastLeaderKeysTest {
     @Test
     void aPositionIsRecordedAtOnceWhenTheLeaderIsGoneAndSeldomWhileItLeads() {
         FakeOutage knowledge = new FakeOutage();
-        RecordKeeper records = new RecordKeeper(knowledge.ports(), NOW);
+        ClusterRecorder records = new ClusterRecorder(knowledge.ports(), NOW);
         assertThat(said(records, view(LEADER, STATUS, SYNC))).isEqualTo(saying(5000));
         ClusterStatus later = new ClusterStatus(lsn(6000), new TreeMap<>(), List.of());
         assertThat(said(records, view(LEADER, later, SYNC))).isEqualTo(saying(5000));
@@ -168,11 +168,12 @@ class LastLeaderKeysTest {
         assertThat(said(records, BARE)).as("deleted by hand").isEqualTo(saying(6000));
     }
 
-    private static ClusterRecord.Said saying(long optime) {
-        return new ClusterRecord.Said(lsn(optime), SYNC);
+    private static ClusterRecord.LastLeaderState saying(long optime) {
+        return new ClusterRecord.LastLeaderState(lsn(optime), SYNC);
     }
 
-    private static ClusterRecord.@Nullable Said said(RecordKeeper records, ClusterView view) {
+    private static ClusterRecord.@Nullable LastLeaderState said(
+            ClusterRecorder records, ClusterView view) {
         ClusterConfig config = config().synchronous(SynchronousMode.ON).build();
         records.observed(
                 view,
@@ -182,6 +183,6 @@ class LastLeaderKeysTest {
                 config.timing(ClusterConfig.MemberKinds.WITH_PATRONI),
                 NOW);
         ClusterRecord record = records.record();
-        return record == null ? null : record.said();
+        return record == null ? null : record.leaderState();
     }
 }

@@ -21,16 +21,16 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.Fencing;
-import io.tamada.core.port.PostgresControl.Begun;
+import io.tamada.core.port.PostgresControl.SubmitResult;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
@@ -47,7 +47,7 @@ class PlanRunnerTest {
                     new LocalPostgres(
                             primaryData(ControlState.IN_PRODUCTION, 1, 100),
                             answering(primaryStatus(1, 5000)),
-                            new Operation.None()));
+                            new ServerTask.None()));
     private final WriteDeadline deadline = new WriteDeadline();
     private Monotonic now = NOW;
     private final TimeSource time =
@@ -63,9 +63,10 @@ class PlanRunnerTest {
                 }
             };
     private final FakeFencing fencing = new FakeFencing();
-    private final Fence fence = new Fence(fencing, deadline);
+    private final FencingCoordinator fence = new FencingCoordinator(fencing, deadline);
     private final FakeOutage knowledge = new FakeOutage();
-    private final Failsafe failsafe = new Failsafe(knowledge.ports(), time, deadline);
+    private final FailsafeCoordinator failsafe =
+            new FailsafeCoordinator(knowledge.ports(), time, deadline);
     private final PlanRunner runner =
             new PlanRunner(
                     store, postgres, new NoPoolers(), time, deadline, fence, failsafe, () -> "{}");
@@ -75,12 +76,12 @@ class PlanRunnerTest {
                 Duration.ofSeconds(ttl), Duration.ofSeconds(loopWait), Duration.ofSeconds(1));
     }
 
-    private PlanRunner.Failure run(LeaseTiming timing, Action... plan) {
+    private PlanRunner.StepFailure run(LeaseTiming timing, Action... plan) {
         return run(ClusterView.EMPTY, timing, plan);
     }
 
-    private PlanRunner.Failure run(ClusterView view, LeaseTiming timing, Action... plan) {
-        PlanRunner.Failure failure =
+    private PlanRunner.StepFailure run(ClusterView view, LeaseTiming timing, Action... plan) {
+        PlanRunner.StepFailure failure =
                 runner.run(List.of(plan), new PlanRunner.Context(view, timing, timing.ttl()));
         return failure == null ? NONE : failure;
     }
@@ -89,17 +90,17 @@ class PlanRunnerTest {
         return ClusterView.EMPTY.withRevision(1).withMembers(List.of(member));
     }
 
-    private static final PlanRunner.Failure NONE =
-            new PlanRunner.Failure(new Action.KeepSession(), "none", false);
+    private static final PlanRunner.StepFailure NONE =
+            new PlanRunner.StepFailure(new Action.KeepSession(), "none", false);
 
     private void holdLease() {
-        store.acquisition = new AcquireOutcome.Acquired(now, Duration.ofSeconds(30));
+        store.acquisition = new AcquireResult.Acquired(now, Duration.ofSeconds(30));
         assertThat(run(TIMING, new Action.AcquireLease())).isEqualTo(NONE);
     }
 
     @Test
     void theDeadlineCountsFromWhenTheRenewalWasSent() {
-        store.renewal = new RenewOutcome.Renewed(ago(2), Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(ago(2), Duration.ofSeconds(30));
         assertThat(run(TIMING, new Action.RenewLease())).isEqualTo(NONE);
         assertThat(deadline.covers(in(27))).isTrue();
         assertThat(deadline.covers(in(28))).isFalse();
@@ -107,15 +108,15 @@ class PlanRunnerTest {
 
     @Test
     void aLeaseThatIsShorterThanAskedForCountsAsItIs() {
-        store.renewal = new RenewOutcome.Renewed(NOW, Duration.ofSeconds(5));
+        store.renewal = new RenewResult.Renewed(NOW, Duration.ofSeconds(5));
         run(TIMING, new Action.RenewLease());
         assertThat(deadline.covers(in(5))).isFalse();
     }
 
     @Test
     void aPlanStopsAtItsFirstStepThatFails() {
-        store.session = new WriteOutcome.Refused("no room");
-        PlanRunner.Failure failure =
+        store.session = new WriteResult.Refused("no room");
+        PlanRunner.StepFailure failure =
                 run(TIMING, new Action.KeepSession(), new Action.ClaimInitialization());
         assertThat(failure.reason()).isEqualTo("no room");
         assertThat(failure.action()).isEqualTo(new Action.KeepSession());
@@ -128,7 +129,7 @@ class PlanRunnerTest {
         now = in(20);
         run(TIMING, new Action.RenewLease());
         run(TIMING, new Action.RenewLease());
-        assertThat(runner.writes().unprovenRenewals()).isEqualTo(2);
+        assertThat(runner.writes().unconfirmedRenewals()).isEqualTo(2);
         assertThat(deadline.covers(in(29))).isTrue();
         assertThat(deadline.covers(in(30))).isFalse();
     }
@@ -138,9 +139,9 @@ class PlanRunnerTest {
         holdLease();
         now = in(20);
         run(TIMING, new Action.RenewLease());
-        store.renewal = new RenewOutcome.Renewed(now, Duration.ofSeconds(30));
+        store.renewal = new RenewResult.Renewed(now, Duration.ofSeconds(30));
         run(TIMING, new Action.RenewLease());
-        assertThat(runner.writes().unprovenRenewals()).isZero();
+        assertThat(runner.writes().unconfirmedRenewals()).isZero();
         assertThat(deadline.covers(in(49))).isTrue();
     }
 
@@ -148,7 +149,7 @@ class PlanRunnerTest {
     void aLostLeaseRevokesTheRightToWriteAtOnce() {
         holdLease();
         now = in(20);
-        store.renewal = new RenewOutcome.Lost("another leads");
+        store.renewal = new RenewResult.Lost("another leads");
         assertThat(run(TIMING, new Action.RenewLease()).reason()).isEqualTo("another leads");
         assertThat(deadline.current()).isNull();
     }
@@ -167,7 +168,7 @@ class PlanRunnerTest {
     /// Otherwise a longer loop_wait would let the short lease run out before its next renewal.
     @Test
     void anotherTtlRenewsHoweverFreshTheLastRenewalIs() {
-        store.acquisition = new AcquireOutcome.Acquired(now, Duration.ofSeconds(5));
+        store.acquisition = new AcquireResult.Acquired(now, Duration.ofSeconds(5));
         run(timing(5, 1), new Action.AcquireLease());
         run(timing(30, 20), new Action.RenewLease());
         assertThat(store.calls).containsExactly("acquire", "renew 30");
@@ -210,23 +211,24 @@ class PlanRunnerTest {
                                                 new PostgresCommand.Promote(new Timeline(2))))
                                 .reason())
                 .contains("lease does not cover");
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
     }
 
     @Test
     void whatMakesAPrimaryIsBegunUnderTheLease() {
         holdLease();
         run(TIMING, new Action.Instance(new PostgresCommand.Promote(new Timeline(2))));
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Promote(new Timeline(2)));
+        assertThat(postgres.submitted)
+                .containsExactly(new PostgresCommand.Promote(new Timeline(2)));
     }
 
     @Test
     void whatMakesAPrimaryIsBegunOnlyAfterTheGuardHasTheDeadline() {
         holdLease();
-        fencing.told.clear();
-        postgres.onBegin = () -> fencing.told.add("begun");
+        fencing.calls.clear();
+        postgres.onBegin = () -> fencing.calls.add("begun");
         run(TIMING, new Action.Instance(new PostgresCommand.StartAsPrimary()));
-        assertThat(fencing.told).containsExactly("30", "begun");
+        assertThat(fencing.calls).containsExactly("30", "begun");
     }
 
     @Test
@@ -239,7 +241,7 @@ class PlanRunnerTest {
                         new PostgresCommand.StartAsPrimary())) {
             assertThat(run(TIMING, new Action.Instance(command)).reason()).isEqualTo("no guard");
         }
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
     }
 
     @Test
@@ -249,7 +251,8 @@ class PlanRunnerTest {
         assertThat(run(TIMING, new Action.Instance(new PostgresCommand.Promote(new Timeline(2)))))
                 .isEqualTo(NONE);
         assertThat(fence.missing()).isEqualTo("no guard");
-        assertThat(postgres.begun).containsExactly(new PostgresCommand.Promote(new Timeline(2)));
+        assertThat(postgres.submitted)
+                .containsExactly(new PostgresCommand.Promote(new Timeline(2)));
     }
 
     @Test
@@ -263,16 +266,16 @@ class PlanRunnerTest {
                                                 new PostgresCommand.Promote(new Timeline(2))))
                                 .reason())
                 .contains("lease does not cover");
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
     }
 
     @Test
     void theGuardHearsOfAShorterLeaseBeforeTheKeyIsMovedToIt() {
         holdLease();
-        fencing.told.clear();
-        store.beforeRenewalIsAnswered = () -> fencing.told.add("sent");
+        fencing.calls.clear();
+        store.beforeRenewalIsAnswered = () -> fencing.calls.add("sent");
         run(timing(5, 1), new Action.RenewLease());
-        assertThat(fencing.told).containsExactly("5", "sent");
+        assertThat(fencing.calls).containsExactly("5", "sent");
     }
 
     @Test
@@ -285,7 +288,7 @@ class PlanRunnerTest {
 
     @Test
     void aRefusedCommandEndsThePlanWithItsReason() {
-        postgres.answer = new Begun.Refused("busy");
+        postgres.answer = new SubmitResult.Refused("busy");
         assertThat(run(TIMING, new Action.Instance(new PostgresCommand.Checkpoint())).reason())
                 .isEqualTo("busy");
     }
@@ -303,8 +306,8 @@ class PlanRunnerTest {
     void theRightToWriteEndsBeforeTheLeaseIsGivenAway() {
         holdLease();
         postgres.local =
-                new LocalPostgres(postgres.local.directory(), down(), new Operation.None());
-        store.release = new WriteOutcome.Unknown("no answer");
+                new LocalPostgres(postgres.local.directory(), down(), new ServerTask.None());
+        store.release = new WriteResult.Unknown("no answer");
         assertThat(run(TIMING, new Action.ReleaseLease("test")).reason()).isEqualTo("no answer");
         assertThat(deadline.current()).isNull();
     }
@@ -343,7 +346,7 @@ class PlanRunnerTest {
 
     @Test
     void aRecordThatWasNotAcceptedIsSentAgain() {
-        store.publication = new WriteOutcome.Unknown("no answer");
+        store.publication = new WriteResult.Unknown("no answer");
         run(TIMING, new Action.PublishMember(replica(A)));
         assertThat(runner.published()).isNull();
         run(TIMING, new Action.PublishMember(replica(A)));
@@ -352,7 +355,7 @@ class PlanRunnerTest {
 
     @Test
     void aConfigurationThatSomebodyElseWroteFirstIsAsGood() {
-        store.config = new WriteOutcome.Refused("it is there");
+        store.config = new WriteResult.Refused("it is there");
         assertThat(run(TIMING, new Action.CreateConfig())).isEqualTo(NONE);
     }
 

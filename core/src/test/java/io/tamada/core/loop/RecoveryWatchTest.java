@@ -17,7 +17,7 @@ class RecoveryWatchTest implements EtcdCluster {
     private static final Members BEFORE = new Members(7, VOTER_AND_LEARNER);
 
     private final RecoveryWatch watch = new RecoveryWatch(this);
-    private Reply<Status> learnerSays = new Reply.Unknown<>("no answer");
+    private EtcdResult<EtcdMemberStatus> learnerSays = new EtcdResult.Unknown<>("no answer");
 
     private static EtcdMember member(int id, boolean learner) {
         return new EtcdMember(id, "node" + id, List.of("p" + id), List.of("c" + id), learner);
@@ -25,7 +25,8 @@ class RecoveryWatchTest implements EtcdCluster {
 
     private void learnerAnswers(boolean learner, long leader) {
         learnerSays =
-                new Reply.Done<>(new Status(7, 2, leader, 1, learner, 1, 1, 1, "3.5", List.of()));
+                new EtcdResult.Done<>(
+                        new EtcdMemberStatus(7, 2, leader, 1, learner, 1, 1, 1, "3.5", List.of()));
     }
 
     private boolean delaysAt(int second) {
@@ -58,37 +59,38 @@ class RecoveryWatchTest implements EtcdCluster {
     }
 
     @Override
-    public Reply<Status> status(String clientUrl, Duration timeout) {
+    public EtcdResult<EtcdMemberStatus> status(String clientUrl, Duration timeout) {
         return learnerSays;
     }
 
     @Override
-    public Reply<Members> members(Duration timeout) {
+    public EtcdResult<Members> members(Duration timeout) {
         throw new AssertionError("only the status is read");
     }
 
     @Override
-    public Reply<Members> addLearner(String peerUrl, Duration timeout) {
+    public EtcdResult<Members> addLearner(String peerUrl, Duration timeout) {
         throw new AssertionError("only the status is read");
     }
 
     @Override
-    public Reply<Members> promote(long memberId, Duration timeout) {
+    public EtcdResult<Members> promote(long memberId, Duration timeout) {
         throw new AssertionError("only the status is read");
     }
 
     @Override
-    public Reply<Members> remove(long memberId, Duration timeout) {
+    public EtcdResult<Members> remove(long memberId, Duration timeout) {
         throw new AssertionError("only the status is read");
     }
 
     @Override
-    public Reply<Members> changePeerUrls(long memberId, List<String> peerUrls, Duration timeout) {
+    public EtcdResult<Members> changePeerUrls(
+            long memberId, List<String> peerUrls, Duration timeout) {
         throw new AssertionError("only the status is read");
     }
 
     @Override
-    public Reply<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout) {
+    public EtcdResult<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout) {
         throw new AssertionError("only the status is read");
     }
 }

@@ -22,12 +22,12 @@ import io.tamada.core.decision.Decision;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.order.OrderBoard;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
+import io.tamada.core.order.ServerRequestSlot;
+import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.port.LoopJournal;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,23 +42,24 @@ class RememberedConfigTest {
 
     private final FakeStore store = new FakeStore();
     private final FakePostgres postgres =
-            new FakePostgres(new LocalPostgres(standbyData(1, 5000), down(), new Operation.None()));
+            new FakePostgres(
+                    new LocalPostgres(standbyData(1, 5000), down(), new ServerTask.None()));
     private final FakeOutage knowledge = new FakeOutage();
-    private final SnapshotBoard board = new SnapshotBoard();
+    private final SnapshotHolder snapshots = new SnapshotHolder();
     private final List<String> inOrder = new ArrayList<>();
     private Monotonic now = NOW;
 
     private HaLoop loop() {
-        store.read = new ReadOutcome.Unreachable("no answer");
+        store.read = new ReadResult.Unreachable("no answer");
         postgres.onBegin = () -> inOrder.add("begun after " + postgres.configured.size());
         return new HaLoop(
-                new HaLoop.Ports(
+                new HaLoop.LoopPorts(
                         store,
                         postgres,
                         (_, _) -> List.of(),
                         new FakeFencing(),
                         knowledge.ports(),
-                        new OrderBoard(),
+                        new ServerRequestSlot(),
                         new NoPoolers(),
                         () -> now,
                         silent()),
@@ -66,7 +67,7 @@ class RememberedConfigTest {
                 config -> config,
                 ClusterConfig.DEFAULTS,
                 new WriteDeadline(),
-                board);
+                snapshots);
     }
 
     private static LoopJournal silent() {
@@ -75,7 +76,7 @@ class RememberedConfigTest {
             public void decided(Decision decision) {}
 
             @Override
-            public void timingChanged(LeaseTiming inForce, ClusterConfig wanted) {}
+            public void timingChanged(LeaseTiming effective, ClusterConfig wanted) {}
 
             @Override
             public void fencing(@Nullable String missing) {}
@@ -96,8 +97,8 @@ class RememberedConfigTest {
                         timeline(1),
                         1,
                         "{}",
-                        new ClusterRecord.Failsafe(false, Duration.ofSeconds(30)),
-                        ClusterRecord.Said.NOTHING);
+                        new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
+                        ClusterRecord.LastLeaderState.EMPTY);
     }
 
     @Test
@@ -107,13 +108,13 @@ class RememberedConfigTest {
         HaLoop loop = loop();
         loop.tick();
         assertThat(postgres.configured).containsExactly(last);
-        Snapshot snapshot = board.latest();
+        Snapshot snapshot = snapshots.latest();
         assertThat(snapshot == null ? null : snapshot.timing().ttl())
                 .isEqualTo(Duration.ofSeconds(45));
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
         now = in(10);
         loop.tick();
-        assertThat(postgres.begun)
+        assertThat(postgres.submitted)
                 .hasSize(1)
                 .hasOnlyElementsOfType(PostgresCommand.StartAsStandby.class);
         assertThat(inOrder).containsExactly("begun after 1");
@@ -127,7 +128,7 @@ class RememberedConfigTest {
         now = in(60);
         loop.tick();
         assertThat(postgres.configured).isEmpty();
-        assertThat(postgres.begun).isEmpty();
+        assertThat(postgres.submitted).isEmpty();
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.MembershipFacts.Absence;
-import io.tamada.core.membership.MembershipFacts.MemberSight;
-import io.tamada.core.membership.MembershipFacts.NodeSight;
+import io.tamada.core.membership.MembershipFacts.ObservedMember;
+import io.tamada.core.membership.MembershipFacts.ObservedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +17,8 @@ class MembershipPlannerTest {
     private static final Duration SILENCE = Duration.ofHours(3);
     private static final MembershipSettings SETTINGS = new MembershipSettings(3, true, SILENCE, 2);
 
-    private final List<MemberSight> members = new ArrayList<>();
-    private final List<NodeSight> nodes = new ArrayList<>();
+    private final List<ObservedMember> members = new ArrayList<>();
+    private final List<ObservedNode> nodes = new ArrayList<>();
     private @Nullable MemberName primary = new MemberName("elsewhere");
     private List<MemberName> synchronous = List.of();
 
@@ -45,7 +45,7 @@ class MembershipPlannerTest {
     void aLearnerWhoseNodeHasMovedBeforeItStartedIsRemovedAtOnce() {
         voter(1);
         members.add(
-                new MemberSight(
+                new ObservedMember(
                         new EtcdMember(2, "", List.of("https://10.9.9.9:2380"), List.of(), true),
                         false,
                         false,
@@ -252,8 +252,8 @@ class MembershipPlannerTest {
         voter(1);
         voter(2);
         member(3, true, false, 0);
-        MemberSight old = members.removeLast();
-        members.add(new MemberSight(old.member(), false, false, 0, Duration.ofSeconds(5)));
+        ObservedMember old = members.removeLast();
+        members.add(new ObservedMember(old.member(), false, false, 0, Duration.ofSeconds(5)));
         nodes.add(sight(record(3, "10.0.0.3", false, List.of(id(3))), Duration.ZERO, Absence.NONE));
 
         assertThat(plan()).isInstanceOf(MembershipChange.Nothing.class);
@@ -288,7 +288,9 @@ class MembershipPlannerTest {
         node(4);
 
         assertThat(step().rule()).isEqualTo(MembershipRule.ADDING_WAITS);
-        assertThat(step().words()).endsWith("tamada leave node3").doesNotContain(id(3).value());
+        assertThat(step().description())
+                .endsWith("tamada leave node3")
+                .doesNotContain(id(3).value());
     }
 
     @Test
@@ -326,7 +328,7 @@ class MembershipPlannerTest {
         learner(2, 1_000_000);
         primary = new MemberName("node2");
 
-        assertThat(plan()).isEqualTo(new MembershipChange.GiveTurnBack());
+        assertThat(plan()).isEqualTo(new MembershipChange.ReleaseLock());
     }
 
     @Test
@@ -421,7 +423,7 @@ class MembershipPlannerTest {
 
     private void member(int number, boolean learner, boolean answers, long index) {
         members.add(
-                new MemberSight(
+                new ObservedMember(
                         new EtcdMember(
                                 number,
                                 id(number).value(),
@@ -434,8 +436,8 @@ class MembershipPlannerTest {
                         Duration.ofHours(1)));
     }
 
-    private static NodeSight sight(NodeRecord record, Duration silence, Absence absence) {
-        return new NodeSight(record, silence, absence);
+    private static ObservedNode sight(NodeRecord record, Duration silence, Absence absence) {
+        return new ObservedNode(record, silence, absence);
     }
 
     private static NodeRecord record(

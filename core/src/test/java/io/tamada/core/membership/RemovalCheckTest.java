@@ -9,7 +9,7 @@ import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.membership.RemovalCheck.Result;
+import io.tamada.core.membership.RemovalCheck.RemovalResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -68,10 +68,10 @@ class RemovalCheckTest {
         return lostVoter(2);
     }
 
-    private Result check(String name) {
+    private RemovalResult check(String name) {
         return RemovalCheck.check(
                 name,
-                new RemovalCheck.Facts(
+                new RemovalCheck.RemovalFacts(
                         view,
                         new EtcdMembership(members, answering, nodes),
                         remembered,
@@ -82,14 +82,14 @@ class RemovalCheckTest {
     private void assertRefused(String name, String reason) {
         assertThat(check(name))
                 .isInstanceOfSatisfying(
-                        Result.Refused.class,
+                        RemovalResult.Refused.class,
                         refused -> assertThat(refused.reason()).contains(reason));
     }
 
     @Test
     void aLostNodeIsRemovedUnderAnySpellingOfItsName() {
         NodeRecord lost = threeWithDb2Lost();
-        assertThat(check("db2")).isEqualTo(new Result.Allowed(DB2, List.of(lost), false));
+        assertThat(check("db2")).isEqualTo(new RemovalResult.Allowed(DB2, List.of(lost), false));
         assertThat(check("DB2")).isEqualTo(check("db2"));
     }
 
@@ -114,7 +114,7 @@ class RemovalCheckTest {
     void aNodeThatHasJustFailedIsAwaited() {
         threeWithDb2Lost();
         register("db2");
-        assertThat(check("db2")).isEqualTo(new Result.LeaseNotExpired(DB2));
+        assertThat(check("db2")).isEqualTo(new RemovalResult.LeaseNotExpired(DB2));
     }
 
     @Test
@@ -136,7 +136,7 @@ class RemovalCheckTest {
         NodeRecord lost = threeWithDb2Lost();
         node(9, "db2", "db2");
         runningHosts.add("db2");
-        Result onlyTheFormer = new Result.Allowed(DB2, List.of(lost), true);
+        RemovalResult onlyTheFormer = new RemovalResult.Allowed(DB2, List.of(lost), true);
         assertThat(check("db2")).isEqualTo(onlyTheFormer);
         register("db2");
         assertThat(check("db2")).isEqualTo(onlyTheFormer);
@@ -151,12 +151,13 @@ class RemovalCheckTest {
                                 ClusterStatus.EMPTY.optime(), new TreeMap<>(), List.of("db_2")));
         remembered = List.of("db-3");
 
-        assertThat(check("db-2")).isInstanceOf(Result.Allowed.class);
+        assertThat(check("db-2")).isInstanceOf(RemovalResult.Allowed.class);
         assertThat(check("db_3"))
-                .isEqualTo(new Result.Allowed(new MemberName("db-3"), List.of(), false));
-        assertThat(check("db4")).isEqualTo(new Result.Unknown(List.of("db1", "db_2", "db-3")));
+                .isEqualTo(new RemovalResult.Allowed(new MemberName("db-3"), List.of(), false));
+        assertThat(check("db4"))
+                .isEqualTo(new RemovalResult.Unknown(List.of("db1", "db_2", "db-3")));
 
         view = view.withDepartures(new Departures(new TreeSet<>(Set.of("db_3")), new TreeSet<>()));
-        assertThat(check("db-3")).isEqualTo(new Result.AlreadyLeft());
+        assertThat(check("db-3")).isEqualTo(new RemovalResult.AlreadyLeft());
     }
 }

@@ -8,12 +8,12 @@ import static io.tamada.core.Facts.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.MemberState;
-import io.tamada.core.postgres.Operation.Kind;
+import io.tamada.core.postgres.ServerTask.TaskKind;
 import org.junit.jupiter.api.Test;
 
 class ServerProcessTest {
 
-    private static final Operation NONE = new Operation.None();
+    private static final ServerTask NONE = new ServerTask.None();
     private static final ServerProcess UP = answering(primaryStatus(1, 100));
     private static final ServerProcess DOWN = new ServerProcess.Down();
     private static final ServerProcess SILENT = new ServerProcess.NotAnswering(ago(1), false);
@@ -35,27 +35,27 @@ class ServerProcessTest {
 
     @Test
     void aStartIsOverWhenTheServerAnswers() {
-        assertThat(DOWN.state(running(Kind.START_AS_PRIMARY))).isEqualTo(MemberState.STARTING);
-        assertThat(UP.state(running(Kind.START_AS_PRIMARY))).isEqualTo(MemberState.RUNNING);
-        assertThat(DOWN.state(running(Kind.STOP))).isEqualTo(MemberState.STOPPED);
-        assertThat(SILENT.state(running(Kind.STOP))).isEqualTo(MemberState.STOPPING);
+        assertThat(DOWN.state(running(TaskKind.START_AS_PRIMARY))).isEqualTo(MemberState.STARTING);
+        assertThat(UP.state(running(TaskKind.START_AS_PRIMARY))).isEqualTo(MemberState.RUNNING);
+        assertThat(DOWN.state(running(TaskKind.STOP))).isEqualTo(MemberState.STOPPED);
+        assertThat(SILENT.state(running(TaskKind.STOP))).isEqualTo(MemberState.STOPPING);
     }
 
     @Test
     void whatHasFailedIsToldWhileTheServerIsDown() {
-        assertThat(new ServerProcess.Down(true).state(failed(Kind.START_AS_STANDBY, 1)))
+        assertThat(new ServerProcess.Down(true).state(failed(TaskKind.START_AS_STANDBY, 1)))
                 .isEqualTo(MemberState.START_FAILED);
-        assertThat(DOWN.state(failed(Kind.INITDB, 1))).isEqualTo(MemberState.INITDB_FAILED);
-        assertThat(UP.state(failed(Kind.START_AS_STANDBY, 1))).isEqualTo(MemberState.RUNNING);
+        assertThat(DOWN.state(failed(TaskKind.INITDB, 1))).isEqualTo(MemberState.INITDB_FAILED);
+        assertThat(UP.state(failed(TaskKind.START_AS_STANDBY, 1))).isEqualTo(MemberState.RUNNING);
     }
 
     @Test
     void aDirectoryThatIsBeingMadeOrRepairedSaysSo() {
-        assertThat(DOWN.state(running(Kind.INITDB))).isEqualTo(MemberState.INITIALIZING);
-        assertThat(SILENT.state(running(Kind.CLONE))).isEqualTo(MemberState.CREATING_REPLICA);
-        assertThat(SILENT.state(running(Kind.REWIND)))
+        assertThat(DOWN.state(running(TaskKind.INITDB))).isEqualTo(MemberState.INITIALIZING);
+        assertThat(SILENT.state(running(TaskKind.CLONE))).isEqualTo(MemberState.CREATING_REPLICA);
+        assertThat(SILENT.state(running(TaskKind.REWIND)))
                 .as("pg_rewind runs the server alone")
                 .isEqualTo(MemberState.STOPPED);
-        assertThat(UP.state(running(Kind.PROMOTE))).isEqualTo(MemberState.RUNNING);
+        assertThat(UP.state(running(TaskKind.PROMOTE))).isEqualTo(MemberState.RUNNING);
     }
 }

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.Facts;
 import io.tamada.core.SyncFacts;
-import io.tamada.core.cluster.ClusterConfig.Synchronous;
+import io.tamada.core.cluster.ClusterConfig.SyncSettings;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
@@ -19,7 +19,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.postgres.ServerStatus.SlotState;
@@ -50,14 +50,14 @@ class SyncCandidatesTest {
 
     private SyncTarget choose(ReplicationConnection... connections) {
         return SyncCandidates.choose(
-                new Synchronous(mode, strict, nodeCount, maximumLag),
+                new SyncSettings(mode, strict, nodeCount, maximumLag),
                 A,
                 members,
                 published,
                 SyncFacts.with(
                         Facts.primaryWithSlots(Facts.lsn(5000), slots),
                         "",
-                        ClientGate.OPEN,
+                        ClientAdmission.OPEN,
                         connections),
                 awaited,
                 measure,
@@ -100,7 +100,7 @@ class SyncCandidatesTest {
                 flushed.written(),
                 flushed.flushed(),
                 Facts.lsn(replayed),
-                ServerStatus.Lag.UNKNOWN,
+                ServerStatus.ReplicationLag.UNKNOWN,
                 flushed.pid());
     }
 

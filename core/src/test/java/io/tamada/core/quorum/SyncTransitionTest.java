@@ -6,9 +6,9 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.quorum.SyncTarget.WhenEmpty;
-import io.tamada.core.quorum.SyncTransition.Doubt;
-import io.tamada.core.quorum.SyncTransition.Facts;
-import io.tamada.core.quorum.SyncTransition.Reach;
+import io.tamada.core.quorum.SyncTransition.Propagation;
+import io.tamada.core.quorum.SyncTransition.SyncInputs;
+import io.tamada.core.quorum.SyncTransition.UnresolvedWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -94,35 +94,35 @@ final class SyncTransitionTest {
     /// who have some acknowledged commit.
     private static final class World {
         SyncState published;
-        StandbyNames inForce;
+        StandbyNames effective;
         final List<StandbyNames> stale = new ArrayList<>();
-        Reach reach = Reach.EVERYWHERE;
+        Propagation reach = Propagation.EVERYWHERE;
         Set<String> caughtUp = new TreeSet<>();
         int commits;
 
-        World(SyncState published, StandbyNames inForce) {
+        World(SyncState published, StandbyNames effective) {
             this.published = published;
-            this.inForce = inForce;
+            this.effective = effective;
             acknowledge();
         }
 
         void acknowledge() {
-            commits |= acknowledging(inForce);
+            commits |= acknowledging(effective);
             for (StandbyNames names : stale) {
                 commits |= acknowledging(names);
             }
         }
 
         void set(StandbyNames names) {
-            stale.add(inForce);
-            inForce = names;
-            reach = Reach.SOME_PROCESSES;
+            stale.add(effective);
+            effective = names;
+            reach = Propagation.SOME_PROCESSES;
             caughtUp.clear();
             acknowledge();
         }
 
         void comesIntoForce() {
-            reach = Reach.EVERYWHERE;
+            reach = Propagation.EVERYWHERE;
             stale.clear();
             acknowledge();
         }
@@ -151,12 +151,13 @@ final class SyncTransitionTest {
             return true;
         }
 
-        Facts facts() {
-            return new Facts(LEADER, published, Doubt.NONE, inForce, reach, caughtUp);
+        SyncInputs facts() {
+            return new SyncInputs(
+                    LEADER, published, UnresolvedWrite.NONE, effective, reach, caughtUp);
         }
 
         String text() {
-            return published + " under '" + inForce.text() + "', commits " + commits;
+            return published + " under '" + effective.text() + "', commits " + commits;
         }
     }
 
@@ -245,7 +246,7 @@ final class SyncTransitionTest {
                 }
                 case SyncStep.SetNames(StandbyNames names) -> world.set(names);
                 case SyncStep.Await _ -> {
-                    if (world.reach == Reach.SOME_PROCESSES) {
+                    if (world.reach == Propagation.SOME_PROCESSES) {
                         world.comesIntoForce();
                     } else if (!world.caughtUp.containsAll(names(reachable))) {
                         world.catchUp(reachable);
@@ -274,12 +275,12 @@ final class SyncTransitionTest {
                 }) {
             assertThat(
                             SyncTransition.next(
-                                    new Facts(
+                                    new SyncInputs(
                                             LEADER,
                                             published,
-                                            Doubt.NONE,
+                                            UnresolvedWrite.NONE,
                                             StandbyNames.parse("*"),
-                                            Reach.EVERYWHERE,
+                                            Propagation.EVERYWHERE,
                                             Set.of("b")),
                                     target))
                     .isEqualTo(alone);
@@ -289,13 +290,13 @@ final class SyncTransitionTest {
     @Test
     void aWriteWithoutAnswerIsOvertakenBeforeAnythingElseIsDone() {
         SyncState published = new SyncState("A", List.of("b"), 0);
-        Facts doubtful =
-                new Facts(
+        SyncInputs doubtful =
+                new SyncInputs(
                         LEADER,
                         published,
-                        Doubt.EARLIER_WRITE_MAY_ARRIVE,
+                        UnresolvedWrite.EARLIER_WRITE_MAY_ARRIVE,
                         StandbyNames.all(List.of("b", "c")),
-                        Reach.EVERYWHERE,
+                        Propagation.EVERYWHERE,
                         Set.of("b", "c"));
         assertThat(
                         SyncTransition.next(
@@ -305,13 +306,13 @@ final class SyncTransitionTest {
 
     @Test
     void namesThatDifferInCaseOnlyAreTheSame() {
-        Facts facts =
-                new Facts(
+        SyncInputs facts =
+                new SyncInputs(
                         LEADER,
                         new SyncState("A", List.of("B"), 0),
-                        Doubt.NONE,
+                        UnresolvedWrite.NONE,
                         StandbyNames.parse("\"B\""),
-                        Reach.EVERYWHERE,
+                        Propagation.EVERYWHERE,
                         Set.of());
         assertThat(
                         SyncTransition.next(

@@ -69,7 +69,7 @@ class RebuildCheckTest {
     @Test
     void aNewCopyThatFailsIsReplacedTwiceAndThenLookedAt() {
         RejoinState rejoinState = RejoinState.NONE;
-        for (int copies = 1; copies <= RejoinState.MOST_COPIES; copies++) {
+        for (int copies = 1; copies <= RejoinState.MAX_COPIES; copies++) {
             assertThat(ofCopy(rejoinState)).isNull();
             rejoinState = rejoinState.afterCopy(NOW.plus(Duration.ofMinutes(copies)));
         }

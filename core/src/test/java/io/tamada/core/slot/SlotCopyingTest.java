@@ -72,7 +72,7 @@ class SlotCopyingTest {
         return SlotScene.standby(replica(A), primary(B), replica(C))
                 .settings(settings())
                 .published("feed", 4000)
-                .said(said(700L, null));
+                .reported(said(700L, null));
     }
 
     private static SortedMap<String, Logical> due(SlotScene scene) {
@@ -87,13 +87,13 @@ class SlotCopyingTest {
 
     @Test
     void nothingIsCopiedThatTheLeaderDoesNotHaveSoOrThatTheServerCannotHold() {
-        assertThat(due(standby().said(LeaderSlots.NONE))).isEmpty();
+        assertThat(due(standby().reported(LeaderSlots.NONE))).isEmpty();
         TreeMap<String, OnLeader> other = new TreeMap<>();
         other.put("feed", new OnLeader("app", "test_decoding", 700L, false));
         assertThat(
                         due(
                                 standby()
-                                        .said(
+                                        .reported(
                                                 new LeaderSlots(
                                                         AT_B,
                                                         true,
@@ -116,19 +116,19 @@ class SlotCopyingTest {
         LeaderSlots spoiled =
                 new LeaderSlots(
                         AT_B, true, fine.slots(), new TreeSet<>(), new TreeSet<>(List.of("feed")));
-        assertThat(due(standby().said(spoiled))).isEmpty();
+        assertThat(due(standby().reported(spoiled))).isEmpty();
         LeaderSlots broken =
                 new LeaderSlots(
                         AT_B, true, fine.slots(), new TreeSet<>(List.of("feed")), new TreeSet<>());
-        assertThat(due(standby().said(broken).slots(copy(10, 700L)))).containsOnlyKeys("feed");
+        assertThat(due(standby().reported(broken).slots(copy(10, 700L)))).containsOnlyKeys("feed");
     }
 
     /// Right after a clone, which has no WAL of before.
     @Test
     void aCopyThatLacksWalIsMadeAgainSoonOnceTheLeadersSlotNeedsLess() {
         SlotScene broken = standby().slots(copy(4000, 700L));
-        assertThat(due(broken.said(lacking(4000)))).isEmpty();
-        assertThat(due(broken.said(lacking(4001)))).containsOnlyKeys("feed");
+        assertThat(due(broken.reported(lacking(4000)))).isEmpty();
+        assertThat(due(broken.reported(lacking(4001)))).containsOnlyKeys("feed");
     }
 
     private static LeaderSlots lacking(long restartLsn) {
@@ -199,36 +199,37 @@ class SlotCopyingTest {
                 .contains(new PostgresCommand.DropSlot("audit"));
     }
 
-    private static CopyMemory next(CopyMemory before, LeaderSlots said, long xmin, int second) {
+    private static SlotCopyMemory next(
+            SlotCopyMemory before, LeaderSlots reported, long xmin, int second) {
         ServerStatus status =
                 Facts.decoding(Facts.standbyWithSlots(lsn(5000), List.of(copy(4000, xmin))));
-        return before.next(standby().view(), status, settings(), said, "a", in(second));
+        return before.next(standby().view(), status, settings(), reported, "a", in(second));
     }
 
     @Test
     void aCopyIsInDoubtUntilTheLeadersSlotOfThisMemberKeepsWhatItNeeds() {
-        CopyMemory fresh = next(CopyMemory.NONE, LeaderSlots.NONE, 700, 0);
-        assertThat(fresh.inDoubt()).containsOnlyKeys("feed");
-        CopyMemory notYet = next(fresh, said(710L, null), 700, 1);
-        assertThat(notYet.inDoubt()).as("no feedback has arrived").containsOnlyKeys("feed");
-        CopyMemory arrived = next(notYet, said(710L, 720L), 700, 2);
-        assertThat(arrived.inDoubt())
+        SlotCopyMemory fresh = next(SlotCopyMemory.NONE, LeaderSlots.NONE, 700, 0);
+        assertThat(fresh.unverified()).containsOnlyKeys("feed");
+        SlotCopyMemory notYet = next(fresh, said(710L, null), 700, 1);
+        assertThat(notYet.unverified()).as("no feedback has arrived").containsOnlyKeys("feed");
+        SlotCopyMemory arrived = next(notYet, said(710L, 720L), 700, 2);
+        assertThat(arrived.unverified())
                 .as("rows between 700 and 720 may be gone")
                 .containsOnlyKeys("feed");
-        assertThat(next(arrived, said(730L, 720L), 719, 3).inDoubt()).isNotEmpty();
-        assertThat(next(arrived, said(730L, 720L), 720, 4).inDoubt()).isEmpty();
+        assertThat(next(arrived, said(730L, 720L), 719, 3).unverified()).isNotEmpty();
+        assertThat(next(arrived, said(730L, 720L), 720, 4).unverified()).isEmpty();
     }
 
     @Test
     void whatWasInDoubtWhenTheServerWasPromotedIsDropped() {
-        CopyMemory fresh = next(CopyMemory.NONE, LeaderSlots.NONE, 700, 0);
+        SlotCopyMemory fresh = next(SlotCopyMemory.NONE, LeaderSlots.NONE, 700, 0);
         SlotScene leader =
                 SlotScene.leading(primary(A))
                         .settings(settings())
                         .slots(copy(4000, 700L))
                         .copies(fresh);
-        assertThat(leader.reasons()).containsExactly(SlotPlan.Reason.UNSAFE);
+        assertThat(leader.reasons()).containsExactly(SlotPlan.NoticeReason.UNSAFE);
         assertThat(leader.commands()).contains(new PostgresCommand.DropSlot("feed"));
-        assertThat(leader.copies(CopyMemory.NONE).reasons()).isEmpty();
+        assertThat(leader.copies(SlotCopyMemory.NONE).reasons()).isEmpty();
     }
 }

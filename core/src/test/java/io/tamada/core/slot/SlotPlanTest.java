@@ -33,7 +33,7 @@ import io.tamada.core.postgres.PostgresCommand.CreateLogicalSlot;
 import io.tamada.core.postgres.PostgresCommand.CreateSlot;
 import io.tamada.core.postgres.PostgresCommand.DropSlot;
 import io.tamada.core.postgres.ServerStatus.SlotState;
-import io.tamada.core.slot.SlotPlan.Reason;
+import io.tamada.core.slot.SlotPlan.NoticeReason;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -124,7 +124,9 @@ class SlotPlanTest {
         assertThat(scene.retained("c").commands()).isEmpty();
         SlotPlan plan = scene.expired("c").plan();
         assertThat(plan.commands()).containsExactly(new DropSlot("c"));
-        assertThat(plan.notices()).extracting(SlotPlan.Notice::reason).containsOnly(Reason.EXPIRED);
+        assertThat(plan.notices())
+                .extracting(SlotPlan.Notice::reason)
+                .containsOnly(NoticeReason.EXPIRED);
         assertThat(
                         standby(replica(A), primary(B))
                                 .publishedRetained("c")
@@ -137,7 +139,7 @@ class SlotPlanTest {
     void aStrangerGoesAfterItWasIdleForATtlInOneRole() {
         SlotScene scene = leading(primary(A)).slots(idle("backup", 1));
         assertThat(scene.idleSince(ago(30)).roleSince(ago(30)).reasons())
-                .containsExactly(Reason.UNKNOWN);
+                .containsExactly(NoticeReason.UNKNOWN);
         assertThat(scene.idleSince(ago(29)).roleSince(ago(30)).commands()).isEmpty();
         assertThat(scene.idleSince(ago(30)).roleSince(ago(29)).commands()).isEmpty();
     }
@@ -164,7 +166,7 @@ class SlotPlanTest {
         SlotSettings ignoring = settings(new TreeMap<>(), new Matcher(null, false, null, null));
         SlotScene scene = standby(replica(A), primary(B)).slots(idle("b", 1), old);
         assertThat(scene.commands()).containsExactly(new DropSlot("feed"));
-        assertThat(scene.reasons()).containsExactly(Reason.UNFIT);
+        assertThat(scene.reasons()).containsExactly(NoticeReason.UNFIT);
         assertThat(scene.settings(ignoring).commands()).containsExactly(new DropSlot("feed"));
         assertThat(
                         standby(replica(A), primary(B))
@@ -201,7 +203,7 @@ class SlotPlanTest {
         permanent.put("feed", new Permanent(new Logical("app", "pgoutput"), ClusterKind.ANY));
         SlotScene scene = leading(primary(A)).settings(settings(permanent)).published("feed", 4000);
         assertThat(scene.commands()).isEmpty();
-        assertThat(scene.reasons()).containsExactly(Reason.LEFT_BEHIND);
+        assertThat(scene.reasons()).containsExactly(NoticeReason.LEFT_BEHIND);
         assertThat(SlotPlan.status(scene.facts(), lsn(5000)).slots()).containsKey("feed");
         assertThat(scene.slots(logical("feed", "app", "pgoutput")).reasons()).isEmpty();
     }
@@ -210,18 +212,18 @@ class SlotPlanTest {
     void aSlotThatDoesNotServeItsPurposeIsMadeAnew() {
         SlotState lost = physical("b", null, false, true);
         assertThat(leading(primary(A), replica(B)).slots(lost).reasons())
-                .containsExactly(Reason.LOST);
+                .containsExactly(NoticeReason.LOST);
         SlotState vacuum = physical("c", lsn(1), true, false);
         assertThat(
                         standby(replica(A), primary(B), replica(C))
                                 .slots(idle("b", 1), vacuum)
                                 .reasons())
-                .containsExactly(Reason.UNFIT);
+                .containsExactly(NoticeReason.UNFIT);
         SlotState empty = physical("c", null, false, false);
         assertThat(standby(replica(A), primary(B), replica(C)).slots(idle("b", 1), empty).reasons())
-                .containsExactly(Reason.UNFIT);
+                .containsExactly(NoticeReason.UNFIT);
         assertThat(leading(primary(A), replica(B)).slots(logical("b", "app", "pgoutput")).reasons())
-                .containsExactly(Reason.UNFIT);
+                .containsExactly(NoticeReason.UNFIT);
     }
 
     @Test
@@ -229,14 +231,15 @@ class SlotPlanTest {
         SlotSettings byBytes = SlotScene.budget(new WalBudget(1000L, null, Duration.ZERO));
         SlotScene scene = leading(primary(A), replica(B)).settings(byBytes);
         assertThat(scene.slots(idle("b", 4000)).reasons()).isEmpty();
-        assertThat(scene.slots(idle("b", 3999)).reasons()).containsExactly(Reason.OVER_BUDGET);
+        assertThat(scene.slots(idle("b", 3999)).reasons())
+                .containsExactly(NoticeReason.OVER_BUDGET);
         assertThat(scene.slots(inUse("b", 1)).reasons()).isEmpty();
 
         SlotSettings byRoom = SlotScene.budget(new WalBudget(null, 50, Duration.ZERO));
         SlotScene half = leading(primary(A), replica(B)).settings(byRoom).slots(idle("b", 1000));
         assertThat(half.reasons()).as("room unknown").isEmpty();
-        assertThat(half.walRoom(4000).reasons()).isEmpty();
-        assertThat(half.walRoom(3900).reasons()).containsExactly(Reason.OVER_BUDGET);
+        assertThat(half.walHeadroom(4000).reasons()).isEmpty();
+        assertThat(half.walHeadroom(3900).reasons()).containsExactly(NoticeReason.OVER_BUDGET);
     }
 
     @Test
@@ -257,7 +260,7 @@ class SlotPlanTest {
         SlotScene scene =
                 leading(primary(A), replica(B)).settings(hour).written(SEGMENT + 2).roleSince(NOW);
         assertThat(scene.slots(idle("b", 1)).idleSince(ago(3600)).reasons())
-                .containsExactly(Reason.OVER_BUDGET);
+                .containsExactly(NoticeReason.OVER_BUDGET);
         assertThat(scene.idleSince(ago(3599)).reasons()).isEmpty();
         assertThat(scene.slots(idle("b", 2)).idleSince(ago(3600)).reasons()).isEmpty();
     }

@@ -44,9 +44,9 @@ final class SlotScene {
     private final TreeSet<String> expired = new TreeSet<>();
     private Monotonic idleSince = NOW;
     private Monotonic roleSince = ago(3600);
-    private @Nullable Long walRoom;
+    private @Nullable Long walHeadroom;
     private LeaderSlots leaderSlots = LeaderSlots.NONE;
-    private CopyMemory copies = CopyMemory.NONE;
+    private SlotCopyMemory copies = SlotCopyMemory.NONE;
     private boolean decodes = true;
     private int version = 150_000;
     private boolean streams = true;
@@ -178,12 +178,12 @@ final class SlotScene {
         return this;
     }
 
-    SlotScene said(LeaderSlots value) {
+    SlotScene reported(LeaderSlots value) {
         leaderSlots = value;
         return this;
     }
 
-    SlotScene copies(CopyMemory value) {
+    SlotScene copies(SlotCopyMemory value) {
         copies = value;
         return this;
     }
@@ -202,8 +202,8 @@ final class SlotScene {
         return idleSince(ago(3600));
     }
 
-    SlotScene walRoom(long bytes) {
-        walRoom = bytes;
+    SlotScene walHeadroom(long bytes) {
+        walHeadroom = bytes;
         return this;
     }
 
@@ -236,7 +236,7 @@ final class SlotScene {
                 new SlotMemory(leads, roleSince, claimed, expired, idle, copies),
                 NOW,
                 Duration.ofSeconds(30),
-                walRoom);
+                walHeadroom);
     }
 
     ClusterView view() {
@@ -256,7 +256,7 @@ final class SlotScene {
         return plan().commands();
     }
 
-    List<SlotPlan.Reason> reasons() {
+    List<SlotPlan.NoticeReason> reasons() {
         return plan().notices().stream().map(SlotPlan.Notice::reason).toList();
     }
 }

@@ -3,8 +3,8 @@ package io.tamada.dcs.codec;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.PauseNote;
-import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.dcs.kv.Bytes;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterConfigCodec {
 
     private static final String OWN_SECTION = "tamada";
-    private static final int HIGHEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private record ParsedConfig(String json, SettingValues values) {}
 
@@ -39,7 +39,7 @@ public final class ClusterConfigCodec {
 
     /// Returns the configuration, or null if the value is not a JSON object.
     public static @Nullable ClusterConfig decode(Bytes value, Warnings warnings) {
-        ObjectNode json = Json.parseObject(value);
+        ObjectNode json = DcsJson.parseObject(value);
         return json == null ? null : new ClusterConfigCodec(json, warnings).config(value.text());
     }
 
@@ -48,11 +48,11 @@ public final class ClusterConfigCodec {
     public static SettingValues values(ClusterConfig config) {
         ParsedConfig parsed = lastParsed;
         if (parsed == null || !parsed.json().equals(config.json())) {
-            ObjectNode json = Json.parseObject(Bytes.utf8(config.json()));
+            ObjectNode json = DcsJson.parseObject(Bytes.utf8(config.json()));
             parsed =
                     new ParsedConfig(
                             config.json(),
-                            new DynamicValues(json == null ? Json.object() : json, _ -> {}));
+                            new DynamicValues(json == null ? DcsJson.object() : json, _ -> {}));
             lastParsed = parsed;
         }
         return parsed.values();
@@ -81,11 +81,11 @@ public final class ClusterConfigCodec {
                 .pause(values.get(ClusterSettings.PAUSE))
                 .pauseNote(pauseNote())
                 .failsafeMode(values.get(ClusterSettings.FAILSAFE_MODE))
-                .synchronous(remote == null ? synchronous() : ClusterConfig.Synchronous.OFF)
+                .synchronous(remote == null ? synchronous() : ClusterConfig.SyncSettings.OFF)
                 .remote(remote)
                 .storageTimeout(values.get(ClusterSettings.STORAGE_TIMEOUT))
                 .rejoin(
-                        new ClusterConfig.Rejoin(
+                        new ClusterConfig.RejoinSettings(
                                 values.get(ClusterSettings.REBUILD_STANDBY),
                                 values.get(ClusterSettings.REBUILD_LAG),
                                 values.get(ClusterSettings.REJOIN_TIMEOUT)))
@@ -112,8 +112,8 @@ public final class ClusterConfigCodec {
         return values.get(values.section(current.section()).has(current.name()) ? current : older);
     }
 
-    private PoolingSettings pooling() {
-        return new PoolingSettings(
+    private ClusterPoolingSettings pooling() {
+        return new ClusterPoolingSettings(
                 values.get(ClusterSettings.POOLING_ENABLED),
                 values.get(ClusterSettings.POOL_MODE),
                 values.get(ClusterSettings.POOL_SIZE),
@@ -123,8 +123,8 @@ public final class ClusterConfigCodec {
                 custom.parameterNames(ClusterSettings.POOL_IGNORED_PARAMETERS));
     }
 
-    private ClusterConfig.Synchronous synchronous() {
-        return new ClusterConfig.Synchronous(
+    private ClusterConfig.SyncSettings synchronous() {
+        return new ClusterConfig.SyncSettings(
                 ClusterSettings.SYNCHRONOUS_MODE.orDefault(synchronousMode()),
                 values.get(ClusterSettings.SYNCHRONOUS_MODE_STRICT),
                 values.get(ClusterSettings.SYNCHRONOUS_NODE_COUNT),
@@ -139,7 +139,7 @@ public final class ClusterConfigCodec {
         if (node.isTextual() && node.textValue().equalsIgnoreCase("quorum")) {
             return SynchronousMode.QUORUM;
         }
-        Boolean on = Json.truth(node);
+        Boolean on = DcsJson.booleanValue(node);
         if (on == null) {
             values.report(ClusterSettings.SYNCHRONOUS_MODE.key(), node, "on, off or quorum", "off");
             return null;
@@ -186,7 +186,7 @@ public final class ClusterConfigCodec {
 
     private int port(@Nullable String port, JsonNode source) {
         SettingDefinition<Integer> setting = ClusterSettings.STANDBY_PORT;
-        if (port != null && port.matches("[0-9]{1,5}") && Integer.parseInt(port) <= HIGHEST_PORT) {
+        if (port != null && port.matches("[0-9]{1,5}") && Integer.parseInt(port) <= MAX_PORT) {
             return Integer.parseInt(port);
         }
         Integer fallback = setting.requireDefault();
@@ -197,8 +197,8 @@ public final class ClusterConfigCodec {
         return fallback;
     }
 
-    private ClusterConfig.PostgresPart postgres() {
-        return ClusterConfig.PostgresPart.DEFAULTS
+    private ClusterConfig.PostgresSection postgres() {
+        return ClusterConfig.PostgresSection.DEFAULTS
                 .with()
                 .usePgRewind(values.get(ClusterSettings.USE_PG_REWIND))
                 .useSlots(values.get(ClusterSettings.USE_SLOTS))
@@ -225,13 +225,13 @@ public final class ClusterConfigCodec {
     /// Returns the document without the pause and its reason and end. Returns null if the pause now
     /// has a different end than the given note.
     public static @Nullable String withoutPause(String json, PauseNote note) {
-        ObjectNode config = Json.parseObject(Bytes.utf8(json));
+        ObjectNode config = DcsJson.parseObject(Bytes.utf8(json));
         if (config == null) {
             return null;
         }
         JsonNode own = config.path(OWN_SECTION);
         String until = ClusterSettings.PAUSE_UNTIL.name();
-        if (note.until() != null && !note.until().equals(Json.scalar(own, until))) {
+        if (note.until() != null && !note.until().equals(DcsJson.scalar(own, until))) {
             return null;
         }
         config.remove(ClusterSettings.PAUSE.name());
@@ -241,6 +241,6 @@ public final class ClusterConfigCodec {
                 config.remove(OWN_SECTION);
             }
         }
-        return Json.text(config);
+        return DcsJson.text(config);
     }
 }

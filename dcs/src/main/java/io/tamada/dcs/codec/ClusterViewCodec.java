@@ -36,34 +36,35 @@ public final class ClusterViewCodec {
     private static final String MEMBERS = "members/";
 
     private final Warnings warnings;
-    private final Remembered<ClusterConfig> config;
-    private final Remembered<TimelineHistory> history;
-    private final Remembered<ClusterStatus> status;
-    private final Remembered<RequestCodec.Said<SyncState>> sync;
-    private final Remembered<RequestCodec.Said<FailoverRequest>> failover;
-    private final Remembered<SortedMap<String, String>> failsafe;
-    private final Remembered<Timeline> claimed;
+    private final DecodeCache<ClusterConfig> config;
+    private final DecodeCache<TimelineHistory> history;
+    private final DecodeCache<ClusterStatus> status;
+    private final DecodeCache<RequestCodec.DecodedRequest<SyncState>> sync;
+    private final DecodeCache<RequestCodec.DecodedRequest<FailoverRequest>> failover;
+    private final DecodeCache<SortedMap<String, String>> failsafe;
+    private final DecodeCache<Timeline> claimed;
     private Map<String, Decoded> members = new HashMap<>();
 
     private record Decoded(Bytes value, @Nullable Member member) {}
 
     public ClusterViewCodec(Warnings warnings) {
         this.warnings = warnings;
-        config = new Remembered<>("config", v -> ClusterConfigCodec.decode(v, warnings), warnings);
-        history = new Remembered<>("history", HistoryCodec::decode, warnings);
-        status = new Remembered<>("status", StatusCodec::decode, warnings);
-        sync = new Remembered<>("sync", SyncCodec::decode, warnings);
-        failover = new Remembered<>("failover", RequestCodec::failover, warnings);
-        failsafe = new Remembered<>("failsafe", RequestCodec::failsafe, warnings);
-        claimed = new Remembered<>("timeline", ClusterViewCodec::timeline, warnings);
+        config = new DecodeCache<>("config", v -> ClusterConfigCodec.decode(v, warnings), warnings);
+        history = new DecodeCache<>("history", HistoryCodec::decode, warnings);
+        status = new DecodeCache<>("status", StatusCodec::decode, warnings);
+        sync = new DecodeCache<>("sync", SyncCodec::decode, warnings);
+        failover = new DecodeCache<>("failover", RequestCodec::failover, warnings);
+        failsafe = new DecodeCache<>("failsafe", RequestCodec::failsafe, warnings);
+        claimed = new DecodeCache<>("timeline", ClusterViewCodec::timeline, warnings);
     }
 
     /// @param keys the keys without their common prefix, such as `members/node-a`.
     public ClusterView decode(long revision, Map<String, KeyValue> keys) {
         KeyValue historyKey = keys.get("history");
         KeyValue syncKey = keys.get("sync");
-        RequestCodec.Said<SyncState> syncSaid = sync.of(syncKey);
-        RequestCodec.Said<FailoverRequest> failoverSaid = failover.of(keys.get("failover"));
+        RequestCodec.DecodedRequest<SyncState> syncSaid = sync.of(syncKey);
+        RequestCodec.DecodedRequest<FailoverRequest> failoverSaid =
+                failover.of(keys.get("failover"));
         return ClusterView.EMPTY
                 .with()
                 .revision(revision)
@@ -109,8 +110,9 @@ public final class ClusterViewCodec {
     }
 
     private static @Nullable FailoverRequest request(
-            RequestCodec.@Nullable Said<FailoverRequest> said, @Nullable KeyValue key) {
-        FailoverRequest request = said == null ? null : said.value();
+            RequestCodec.@Nullable DecodedRequest<FailoverRequest> reported,
+            @Nullable KeyValue key) {
+        FailoverRequest request = reported == null ? null : reported.value();
         return request == null || key == null
                 ? null
                 : new FailoverRequest(
@@ -174,9 +176,9 @@ public final class ClusterViewCodec {
     }
 
     private ClusterStatus status(Map<String, KeyValue> keys) {
-        ClusterStatus said = status.of(keys.get("status"));
-        if (said != null) {
-            return said;
+        ClusterStatus reported = status.of(keys.get("status"));
+        if (reported != null) {
+            return reported;
         }
         KeyValue legacy = keys.get("optime/leader");
         ClusterStatus optime =

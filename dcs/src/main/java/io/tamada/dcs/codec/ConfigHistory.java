@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
-import io.tamada.core.cluster.ConfigChange.Setting;
+import io.tamada.core.cluster.ConfigChange.ChangedSetting;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.platform.runtime.IsoTimestamp;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -33,10 +33,10 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
 
     public static final int KEPT = 50;
 
-    static final int MOST_SETTINGS = 20;
-    static final int LONGEST_VALUE = 200;
-    static final int LONGEST_CONFIGURATION = 16_384;
-    private static final int LONGEST_WORDS = 120;
+    static final int MAX_SETTINGS = 20;
+    static final int MAX_VALUE_LENGTH = 200;
+    static final int MAX_CONFIGURATION_LENGTH = 16_384;
+    private static final int MAX_AUTHOR_LENGTH = 120;
 
     public ConfigHistory {
         changes = List.copyOf(changes);
@@ -62,7 +62,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
         }
         ConfigChange change =
                 new ConfigChange(
-                        WrittenMoment.utc(Instant.ofEpochMilli(author.atEpochMillis())),
+                        IsoTimestamp.utc(Instant.ofEpochMilli(author.atEpochMillis())),
                         words(author.by()),
                         words(author.how()),
                         settings(before == null ? last : before, after));
@@ -74,24 +74,27 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
                 shown(after));
     }
 
-    private static List<Setting> settings(@Nullable String before, String after) {
+    private static List<ChangedSetting> settings(@Nullable String before, String after) {
         JsonNode old = before == null ? null : hidden(before);
         JsonNode fresh = hidden(after);
         if (old == null || fresh == null) {
-            return List.of(new Setting("", null, null));
+            return List.of(new ChangedSetting("", null, null));
         }
-        List<Setting> found = new ArrayList<>();
+        List<ChangedSetting> found = new ArrayList<>();
         compare("", old, fresh, found);
-        if (found.size() <= MOST_SETTINGS) {
+        if (found.size() <= MAX_SETTINGS) {
             return found;
         }
-        List<Setting> some = new ArrayList<>(found.subList(0, MOST_SETTINGS));
-        some.add(new Setting("and " + (found.size() - MOST_SETTINGS) + " more", null, null));
+        List<ChangedSetting> some = new ArrayList<>(found.subList(0, MAX_SETTINGS));
+        some.add(new ChangedSetting("and " + (found.size() - MAX_SETTINGS) + " more", null, null));
         return some;
     }
 
     private static void compare(
-            String path, @Nullable JsonNode before, @Nullable JsonNode after, List<Setting> found) {
+            String path,
+            @Nullable JsonNode before,
+            @Nullable JsonNode after,
+            List<ChangedSetting> found) {
         boolean structured = isObjectOrAbsent(before) && isObjectOrAbsent(after);
         TreeSet<String> names = new TreeSet<>();
         if (structured) {
@@ -109,7 +112,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
             return;
         }
         if (before == null ? after != null : !before.equals(after)) {
-            found.add(new Setting(shortened(path), value(before), value(after)));
+            found.add(new ChangedSetting(shortened(path), value(before), value(after)));
         }
     }
 
@@ -127,35 +130,35 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
         if (node == null) {
             return null;
         }
-        return shortened(Json.text(node));
+        return shortened(DcsJson.text(node));
     }
 
     private static String shortened(String text) {
-        return text.length() > LONGEST_VALUE ? text.substring(0, LONGEST_VALUE) + "…" : text;
+        return text.length() > MAX_VALUE_LENGTH ? text.substring(0, MAX_VALUE_LENGTH) + "…" : text;
     }
 
     private static String words(String text) {
         String printable = Secrets.hidden(text).replaceAll("\\p{Cntrl}", " ").strip();
-        return printable.length() > LONGEST_WORDS
-                ? printable.substring(0, LONGEST_WORDS)
+        return printable.length() > MAX_AUTHOR_LENGTH
+                ? printable.substring(0, MAX_AUTHOR_LENGTH)
                 : printable;
     }
 
     private static @Nullable JsonNode hidden(String configuration) {
-        JsonNode document = Json.parse(Bytes.utf8(configuration));
+        JsonNode document = DcsJson.parse(Bytes.utf8(configuration));
         return document == null ? null : Secrets.hidden(document);
     }
 
     private static @Nullable String shown(String configuration) {
         JsonNode document = hidden(configuration);
-        String text = document == null ? null : Json.text(document);
-        return text == null || text.length() > LONGEST_CONFIGURATION ? null : text;
+        String text = document == null ? null : DcsJson.text(document);
+        return text == null || text.length() > MAX_CONFIGURATION_LENGTH ? null : text;
     }
 
     /// The order of the settings does not count.
     private static String digestOf(String configuration) {
-        JsonNode document = Json.parse(Bytes.utf8(configuration));
-        String text = document == null ? configuration : Json.text(ordered(document));
+        JsonNode document = DcsJson.parse(Bytes.utf8(configuration));
+        String text = document == null ? configuration : DcsJson.text(ordered(document));
         try {
             byte[] digest =
                     MessageDigest.getInstance("SHA-256")
@@ -169,12 +172,12 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
     private static JsonNode ordered(JsonNode node) {
         return switch (node) {
             case ObjectNode object -> {
-                ObjectNode copy = Json.object();
+                ObjectNode copy = DcsJson.object();
                 Secrets.sorted(object).forEach((name, value) -> copy.set(name, ordered(value)));
                 yield copy;
             }
             case ArrayNode list -> {
-                ArrayNode copy = Json.array();
+                ArrayNode copy = DcsJson.array();
                 list.forEach(item -> copy.add(ordered(item)));
                 yield copy;
             }
@@ -183,7 +186,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
     }
 
     public Bytes encode() {
-        ObjectNode json = Json.object();
+        ObjectNode json = DcsJson.object();
         ArrayNode list = json.putArray("changes");
         for (ConfigChange change : changes) {
             ObjectNode one = list.addObject();
@@ -191,7 +194,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
             one.put("by", change.by());
             one.put("how", change.how());
             ArrayNode settings = one.putArray("settings");
-            for (Setting setting : change.settings()) {
+            for (ChangedSetting setting : change.settings()) {
                 ArrayNode triple = settings.addArray();
                 triple.add(setting.path());
                 triple.add(setting.from());
@@ -202,23 +205,24 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
         if (last != null) {
             json.put("last", last);
         }
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     /// Null when the value is no history; a change that cannot be read is left out.
     public static @Nullable ConfigHistory decode(Bytes value) {
-        ObjectNode json = Json.parseObject(value);
-        String digest = json == null ? null : Json.scalar(json, "digest");
+        ObjectNode json = DcsJson.parseObject(value);
+        String digest = json == null ? null : DcsJson.scalar(json, "digest");
         if (json == null || (digest == null && !json.path("changes").isArray())) {
             return null;
         }
         List<ConfigChange> changes = new ArrayList<>();
         for (JsonNode one : json.path("changes")) {
             if (one instanceof ObjectNode object) {
-                List<Setting> settings = new ArrayList<>();
+                List<ChangedSetting> settings = new ArrayList<>();
                 for (JsonNode triple : object.path("settings")) {
                     settings.add(
-                            new Setting(triple.path(0).asText(), text(triple, 1), text(triple, 2)));
+                            new ChangedSetting(
+                                    triple.path(0).asText(), text(triple, 1), text(triple, 2)));
                 }
                 changes.add(
                         new ConfigChange(
@@ -228,7 +232,8 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
                                 settings));
             }
         }
-        return new ConfigHistory(changes, digest == null ? "" : digest, Json.scalar(json, "last"));
+        return new ConfigHistory(
+                changes, digest == null ? "" : digest, DcsJson.scalar(json, "last"));
     }
 
     private static @Nullable String text(JsonNode triple, int index) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class CustomValues {
 
     /// The length at which a text is truncated, so that it fits into a table.
-    private static final int LONGEST_TEXT = 200;
+    private static final int MAX_TEXT_LENGTH = 200;
 
     /// The quantifiers are possessive, so that a name of any length is matched without recursion.
     private static final Pattern PARAMETER =
@@ -37,7 +37,7 @@ final class CustomValues {
 
     /// Returns a scalar as text, or null if the value is absent, empty or not a scalar.
     @Nullable String nonEmptyText(SettingDefinition<?> setting) {
-        String value = Json.scalar(values.section(setting.section()), setting.name());
+        String value = DcsJson.scalar(values.section(setting.section()), setting.name());
         return value == null || value.isEmpty() ? null : value;
     }
 
@@ -45,8 +45,8 @@ final class CustomValues {
     @Nullable String oneLine(SettingDefinition<String> setting) {
         String written = values.find(setting);
         String text = written == null ? "" : written.replaceAll("[\\p{Cntrl}\\s]+", " ").strip();
-        if (text.length() > LONGEST_TEXT) {
-            text = text.substring(0, LONGEST_TEXT) + "...";
+        if (text.length() > MAX_TEXT_LENGTH) {
+            text = text.substring(0, MAX_TEXT_LENGTH) + "...";
         }
         return text.isEmpty() ? null : text;
     }

@@ -77,16 +77,16 @@ final class DynamicValues implements SettingValues {
 
     /// Reports a value that is not used as it is written.
     void report(String key, JsonNode found, String expected, String instead) {
-        warnings.wrong("config", key, Json.text(Secrets.hidden(found)), expected, instead);
+        warnings.wrong("config", key, DcsJson.text(Secrets.hidden(found)), expected, instead);
     }
 
     private static @Nullable Object parse(SettingType<?> type, JsonNode node) {
         return switch (type) {
-            case SettingType.BooleanType() -> Json.truth(node);
+            case SettingType.BooleanType() -> DcsJson.booleanValue(node);
             case SettingType.TextType(), SettingType.NameType() ->
                     node.isContainerNode() ? null : node.asText();
             case SettingType.TextListType() -> texts(node);
-            case SettingType.IntegerType integer -> integer.inRange(Json.whole(node));
+            case SettingType.IntegerType integer -> integer.inRange(DcsJson.longValue(node));
             case SettingType.DurationType duration -> duration.parse(node.asText());
             case SettingType.SizeType size -> size.parse(node.asText());
             case SettingType.ChoiceType<?> choice -> choice.parse(node.asText());
@@ -137,7 +137,7 @@ final class DynamicValues implements SettingValues {
             case Duration time -> time.toSeconds() + " s";
             case Object value ->
                     setting.type() instanceof SettingType.ChoiceType<?> choice
-                            ? choice.word(value)
+                            ? choice.label(value)
                             : value.toString();
         };
     }

@@ -103,7 +103,7 @@ public final class ExportFilter {
     }
 
     /// Describes the change of one setting for an event.
-    public static String change(ConfigChange.Setting setting) {
+    public static String change(ConfigChange.ChangedSetting setting) {
         String from = value(setting.path(), setting.from());
         String to = value(setting.path(), setting.to());
         if (!from.equals(Secrets.HIDDEN) && !to.equals(Secrets.HIDDEN)) {
@@ -120,16 +120,16 @@ public final class ExportFilter {
         if (json == null) {
             return "unset";
         }
-        JsonNode parsed = Json.parse(Bytes.utf8(json));
+        JsonNode parsed = DcsJson.parse(Bytes.utf8(json));
         JsonNode shown = parsed == null ? null : filter(path, parsed, _ -> {});
         return shown == null || Secrets.HIDDEN.equals(shown.textValue())
                 ? Secrets.HIDDEN
-                : Json.text(shown);
+                : DcsJson.text(shown);
     }
 
     private static JsonNode filter(String path, JsonNode node, Consumer<String> omitted) {
         if (node instanceof ObjectNode object) {
-            ObjectNode copy = Json.object();
+            ObjectNode copy = DcsJson.object();
             for (var entry : object.properties()) {
                 String below = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
                 copy.set(entry.getKey(), filter(below, entry.getValue(), omitted));
@@ -137,7 +137,7 @@ public final class ExportFilter {
             return copy;
         }
         if (node instanceof ArrayNode list) {
-            ArrayNode copy = Json.array();
+            ArrayNode copy = DcsJson.array();
             list.forEach(item -> copy.add(filter(path, item, omitted)));
             return copy;
         }

@@ -16,7 +16,7 @@ public final class HistoryCodec {
     private HistoryCodec() {}
 
     public static Bytes encode(TimelineHistory history) {
-        ArrayNode json = Json.array();
+        ArrayNode json = DcsJson.array();
         for (TimelineHistory.Entry entry : history.entries()) {
             ArrayNode line = json.addArray();
             line.add(entry.timeline().id());
@@ -29,12 +29,12 @@ public final class HistoryCodec {
                 line.add(entry.newLeader());
             }
         }
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     /// The history, or null when the value is not one.
     public static @Nullable TimelineHistory decode(Bytes value) {
-        if (!(Json.parse(value) instanceof ArrayNode lines)) {
+        if (!(DcsJson.parse(value) instanceof ArrayNode lines)) {
             return null;
         }
         List<TimelineHistory.Entry> entries = new ArrayList<>();
@@ -52,8 +52,8 @@ public final class HistoryCodec {
         if (!line.isArray() || line.size() < 3) {
             return null;
         }
-        Long timeline = Json.whole(line.get(0));
-        Long position = Json.whole(line.get(1));
+        Long timeline = DcsJson.longValue(line.get(0));
+        Long position = DcsJson.longValue(line.get(1));
         if (timeline == null || timeline < 1 || timeline > Integer.MAX_VALUE || position == null) {
             return null;
         }

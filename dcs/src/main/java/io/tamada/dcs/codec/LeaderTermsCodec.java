@@ -17,32 +17,32 @@ public final class LeaderTermsCodec {
     private LeaderTermsCodec() {}
 
     public static Bytes encode(List<LeaderTerm> terms) {
-        ArrayNode json = Json.array();
+        ArrayNode json = DcsJson.array();
         for (LeaderTerm term : terms) {
             ObjectNode one = json.addObject();
             one.put("leader", term.leader().value());
             one.put("epoch", term.epoch());
             one.put("timeline", term.timeline());
-            turn(one.putObject("began"), term.began());
+            transition(one.putObject("began"), term.began());
             if (term.ended() != null) {
-                turn(one.putObject("ended"), term.ended());
+                transition(one.putObject("ended"), term.ended());
             }
         }
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
-    private static void turn(ObjectNode json, LeaderTerm.Turn turn) {
-        json.put("at", turn.at());
-        json.put("rule", turn.rule());
-        json.put("sentence", turn.sentence());
-        if (!turn.because().isEmpty()) {
-            json.put("because", turn.because());
+    private static void transition(ObjectNode json, LeaderTerm.Transition transition) {
+        json.put("at", transition.at());
+        json.put("rule", transition.rule());
+        json.put("sentence", transition.message());
+        if (!transition.because().isEmpty()) {
+            json.put("because", transition.because());
         }
     }
 
     public static List<LeaderTerm> decode(Bytes value) {
         List<LeaderTerm> terms = new ArrayList<>();
-        if (Json.parse(value) instanceof ArrayNode list) {
+        if (DcsJson.parse(value) instanceof ArrayNode list) {
             for (JsonNode one : list) {
                 LeaderTerm term = term(one);
                 if (term != null) {
@@ -54,10 +54,10 @@ public final class LeaderTermsCodec {
     }
 
     private static @Nullable LeaderTerm term(JsonNode json) {
-        String leader = Json.scalar(json, "leader");
-        Long epoch = Json.whole(json, "epoch");
-        Long timeline = Json.whole(json, "timeline");
-        LeaderTerm.Turn began = turn(json.path("began"));
+        String leader = DcsJson.scalar(json, "leader");
+        Long epoch = DcsJson.longValue(json, "epoch");
+        Long timeline = DcsJson.longValue(json, "timeline");
+        LeaderTerm.Transition began = transition(json.path("began"));
         if (leader == null || leader.isEmpty() || leader.indexOf('/') >= 0 || epoch == null) {
             return null;
         }
@@ -65,15 +65,15 @@ public final class LeaderTermsCodec {
                 new MemberName(leader),
                 epoch,
                 timeline == null ? 0 : timeline.intValue(),
-                began == null ? new LeaderTerm.Turn("", "", "", "") : began,
-                turn(json.path("ended")));
+                began == null ? new LeaderTerm.Transition("", "", "", "") : began,
+                transition(json.path("ended")));
     }
 
-    private static LeaderTerm.@Nullable Turn turn(JsonNode json) {
+    private static LeaderTerm.@Nullable Transition transition(JsonNode json) {
         if (!json.isObject()) {
             return null;
         }
-        return new LeaderTerm.Turn(
+        return new LeaderTerm.Transition(
                 json.path("at").asText(),
                 json.path("rule").asText(),
                 json.path("sentence").asText(),

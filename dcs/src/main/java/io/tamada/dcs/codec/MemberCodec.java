@@ -30,7 +30,7 @@ public final class MemberCodec {
     private MemberCodec() {}
 
     public static Bytes encode(Member member) {
-        ObjectNode json = Json.object();
+        ObjectNode json = DcsJson.object();
         json.put("conn_url", member.connUrl());
         json.put("api_url", member.apiUrl());
         if (member.proxyUrl() != null) {
@@ -50,7 +50,7 @@ public final class MemberCodec {
             putReason(json, member.restart());
         }
         if (member.scheduledRestart() != null) {
-            ObjectNode planned = Json.parseObject(Bytes.utf8(member.scheduledRestart()));
+            ObjectNode planned = DcsJson.parseObject(Bytes.utf8(member.scheduledRestart()));
             if (planned != null) {
                 json.set("scheduled_restart", planned);
             }
@@ -79,12 +79,12 @@ public final class MemberCodec {
             RejoinNote note = member.rejoin();
             if (note != null) {
                 ObjectNode rejoin = own.putObject("rejoin");
-                rejoin.put("rung", note.step().word());
+                rejoin.put("rung", note.step().label());
                 rejoin.put("attempt", note.attempt());
                 rejoin.put("reason", note.reason());
             }
         }
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     private static void putPosition(ObjectNode json, String field, @Nullable Lsn position) {
@@ -109,19 +109,20 @@ public final class MemberCodec {
     /// read as the most cautious value: an unknown state as stopped, an unknown role as a
     /// replica.
     public static @Nullable Member decode(MemberName name, Bytes value, Warnings warnings) {
-        ObjectNode json = Json.parseObject(value);
+        ObjectNode json = DcsJson.parseObject(value);
         if (json == null) {
             warnings.warn("the member " + name + " is left out: its value is not a JSON object");
             return null;
         }
-        ObjectNode own = json.get("tamada") instanceof ObjectNode object ? object : Json.object();
-        Long timeline = Json.whole(json, "timeline");
-        return Member.at(name, orEmpty(Json.scalar(json, "api_url")))
+        ObjectNode own =
+                json.get("tamada") instanceof ObjectNode object ? object : DcsJson.object();
+        Long timeline = DcsJson.longValue(json, "timeline");
+        return Member.at(name, orEmpty(DcsJson.scalar(json, "api_url")))
                 .with()
-                .connUrl(orEmpty(Json.scalar(json, "conn_url")))
+                .connUrl(orEmpty(DcsJson.scalar(json, "conn_url")))
                 .state(state(name, json, warnings))
                 .role(role(name, json, warnings))
-                .version(orEmpty(Json.scalar(json, "version")))
+                .version(orEmpty(DcsJson.scalar(json, "version")))
                 .identity(text(own, "identity"))
                 .whyNot(text(own, "why_not"))
                 .timeline(
@@ -131,18 +132,18 @@ public final class MemberCodec {
                 .walLocation(position(json, "xlog_location"))
                 .receivedLocation(position(json, "receive_lsn"))
                 .replayedLocation(position(json, "replay_lsn"))
-                .replicationState(Json.scalar(json, "replication_state"))
+                .replicationState(DcsJson.scalar(json, "replication_state"))
                 .tags(tags(json))
                 .checkpointAfterPromote(
                         !json.has("checkpoint_after_promote")
-                                || Json.isTrue(json, "checkpoint_after_promote"))
+                                || DcsJson.isTrue(json, "checkpoint_after_promote"))
                 .restart(restart(json))
-                .pause(Json.isTrue(json, "pause"))
+                .pause(DcsJson.isTrue(json, "pause"))
                 .rejoin(rejoin(own))
                 .usableSlots(usableSlots(own))
                 .scheduledRestart(
                         json.get("scheduled_restart") instanceof ObjectNode planned
-                                ? Json.text(planned)
+                                ? DcsJson.text(planned)
                                 : null)
                 .proxyUrl(text(json, "proxy_url"))
                 .build();
@@ -162,13 +163,13 @@ public final class MemberCodec {
         if (!(own.get("rejoin") instanceof ObjectNode note)) {
             return null;
         }
-        Long attempt = Json.whole(note, "attempt");
+        Long attempt = DcsJson.longValue(note, "attempt");
         for (RejoinStep step : RejoinStep.values()) {
-            if (step.word().equals(Json.scalar(note, "rung"))) {
+            if (step.label().equals(DcsJson.scalar(note, "rung"))) {
                 return new RejoinNote(
                         step,
                         attempt == null ? 1 : Math.clamp(attempt, 1, Integer.MAX_VALUE),
-                        orEmpty(Json.scalar(note, "reason")));
+                        orEmpty(DcsJson.scalar(note, "reason")));
             }
         }
         return null;
@@ -181,8 +182,8 @@ public final class MemberCodec {
             // By far the most changes, and no need to understand them.
             return false;
         }
-        ObjectNode old = Json.parseObject(before);
-        ObjectNode now = Json.parseObject(after);
+        ObjectNode old = DcsJson.parseObject(before);
+        ObjectNode now = DcsJson.parseObject(after);
         if (old == null || now == null) {
             return !before.equals(after);
         }
@@ -198,7 +199,7 @@ public final class MemberCodec {
         Member member = decode(new MemberName("member"), value, _ -> {});
         return member != null
                 && member.state() == MemberState.RUNNING
-                && (member.role() != MemberRole.REPLICA || member.saysThatItStreams());
+                && (member.role() != MemberRole.REPLICA || member.reportsStreaming());
     }
 
     private static String withoutPositions(Bytes value) {
@@ -222,12 +223,12 @@ public final class MemberCodec {
     }
 
     private static @Nullable String text(ObjectNode own, String field) {
-        String text = Json.scalar(own, field);
+        String text = DcsJson.scalar(own, field);
         return text == null || text.isEmpty() ? null : text;
     }
 
     private static MemberState state(MemberName name, JsonNode json, Warnings warnings) {
-        String text = orEmpty(Json.scalar(json, "state"));
+        String text = orEmpty(DcsJson.scalar(json, "state"));
         MemberState state = MemberState.of(text);
         if (state == null) {
             warnings.warn("the member " + name + " has an unknown state, '" + text + "'");
@@ -237,7 +238,7 @@ public final class MemberCodec {
     }
 
     private static MemberRole role(MemberName name, JsonNode json, Warnings warnings) {
-        String text = orEmpty(Json.scalar(json, "role"));
+        String text = orEmpty(DcsJson.scalar(json, "role"));
         MemberRole role = MemberRole.of(text);
         if (role == null) {
             warnings.warn("the member " + name + " has an unknown role, '" + text + "'");
@@ -247,7 +248,7 @@ public final class MemberCodec {
     }
 
     private static @Nullable Lsn position(JsonNode json, String field) {
-        Long value = Json.whole(json, field);
+        Long value = DcsJson.longValue(json, field);
         return value == null ? null : new Lsn(value);
     }
 
@@ -268,7 +269,9 @@ public final class MemberCodec {
             } else if (value.isNumber()) {
                 all.put(tag.getKey(), value.doubleValue());
             } else {
-                all.put(tag.getKey(), value.isContainerNode() ? Json.text(value) : value.asText());
+                all.put(
+                        tag.getKey(),
+                        value.isContainerNode() ? DcsJson.text(value) : value.asText());
             }
         }
         return new MemberTags(all);
@@ -296,6 +299,6 @@ public final class MemberCodec {
                             entry.getValue().path("old_value").asText(""),
                             entry.getValue().path("new_value").asText("")));
         }
-        return new PendingRestart(Json.isTrue(json, "pending_restart"), changes);
+        return new PendingRestart(DcsJson.isTrue(json, "pending_restart"), changes);
     }
 }

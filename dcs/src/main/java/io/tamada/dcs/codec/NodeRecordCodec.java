@@ -19,7 +19,7 @@ public final class NodeRecordCodec {
     private NodeRecordCodec() {}
 
     public static Bytes encode(NodeRecord record) {
-        ObjectNode json = Json.object();
+        ObjectNode json = DcsJson.object();
         json.put("name", record.name().value());
         NodeAddress address = record.address();
         json.put("host", address.host());
@@ -36,18 +36,18 @@ public final class NodeRecordCodec {
             one.put("since_ms", node.sinceEpochMillis());
         }
         json.put("written_ms", record.writtenAtEpochMillis());
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     /// Null when it cannot be understood.
     public static @Nullable NodeRecord decode(String id, Bytes value) {
-        ObjectNode json = Json.parseObject(value);
+        ObjectNode json = DcsJson.parseObject(value);
         if (json == null) {
             return null;
         }
-        String name = Json.scalar(json, "name");
-        String host = Json.scalar(json, "host");
-        Long written = Json.whole(json, "written_ms");
+        String name = DcsJson.scalar(json, "name");
+        String host = DcsJson.scalar(json, "host");
+        Long written = DcsJson.longValue(json, "written_ms");
         if (name == null || host == null || written == null) {
             return null;
         }
@@ -61,8 +61,8 @@ public final class NodeRecordCodec {
                             port(json, "postgres_port"),
                             port(json, "etcd_client_port"),
                             port(json, "etcd_peer_port")),
-                    Json.isTrue(json, "wants_vote"),
-                    Json.isTrue(json, "leaves"),
+                    DcsJson.isTrue(json, "wants_vote"),
+                    DcsJson.isTrue(json, "leaves"),
                     unreachable(json.path("unreachable")),
                     written);
         } catch (IllegalArgumentException nonsense) {
@@ -71,7 +71,7 @@ public final class NodeRecordCodec {
     }
 
     private static int port(ObjectNode json, String field) {
-        Long port = Json.whole(json, field);
+        Long port = DcsJson.longValue(json, field);
         if (port == null || port < 1 || port > 65_535) {
             throw new IllegalArgumentException(field);
         }
@@ -82,8 +82,8 @@ public final class NodeRecordCodec {
     private static List<Unreachable> unreachable(JsonNode list) {
         List<Unreachable> nodes = new ArrayList<>();
         for (JsonNode one : list) {
-            String id = Json.scalar(one, "id");
-            Long since = Json.whole(one, "since_ms");
+            String id = DcsJson.scalar(one, "id");
+            Long since = DcsJson.longValue(one, "since_ms");
             if (id != null && since != null) {
                 nodes.add(new Unreachable(new NodeId(id), since));
             }

@@ -21,22 +21,22 @@ public final class RequestCodec {
     public static final Bytes NOTHING = Bytes.utf8("{}");
 
     /// The content of a key of this kind; "nothing is asked for" is an answer too.
-    record Said<T>(@Nullable T value) {}
+    record DecodedRequest<T>(@Nullable T value) {}
 
     private RequestCodec() {}
 
     /// Null when the value is not a request. Requests are taken back by writing `{}`.
-    static @Nullable Said<FailoverRequest> failover(Bytes value) {
+    static @Nullable DecodedRequest<FailoverRequest> failover(Bytes value) {
         ObjectNode json = objectOrNothing(value);
         if (json == null) {
             return null;
         }
-        String leader = nonEmpty(Json.scalar(json, "leader"));
-        String candidate = nonEmpty(Json.scalar(json, "member"));
-        String at = nonEmpty(Json.scalar(json, "scheduled_at"));
+        String leader = nonEmpty(DcsJson.scalar(json, "leader"));
+        String candidate = nonEmpty(DcsJson.scalar(json, "member"));
+        String at = nonEmpty(DcsJson.scalar(json, "scheduled_at"));
         return leader == null && candidate == null && at == null
-                ? new Said<>(null)
-                : new Said<>(
+                ? new DecodedRequest<>(null)
+                : new DecodedRequest<>(
                         new FailoverRequest(
                                 leader,
                                 candidate,
@@ -47,11 +47,11 @@ public final class RequestCodec {
     }
 
     /// A field that cannot be read overrides nothing.
-    private static FailoverRequest.Options options(JsonNode own) {
+    private static FailoverRequest.FailoverOptions options(JsonNode own) {
         long waitMillis =
                 Math.clamp(own.path("wait_ms").asLong(), 0, StopOptions.MAX_WAIT.toMillis());
         int timeline = own.path("former_primary_off_on_timeline").intValue();
-        return new FailoverRequest.Options(
+        return new FailoverRequest.FailoverOptions(
                 new StopOptions(
                         Duration.ofMillis(waitMillis),
                         own.path("abort_transactions").booleanValue()),
@@ -65,12 +65,12 @@ public final class RequestCodec {
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
-            FailoverRequest.Options options) {
-        ObjectNode json = Json.object();
+            FailoverRequest.FailoverOptions options) {
+        ObjectNode json = DcsJson.object();
         putIfAny(json, "leader", leader);
         putIfAny(json, "member", candidate);
         putIfAny(json, "scheduled_at", scheduledAt);
-        if (!options.equals(FailoverRequest.Options.NONE)) {
+        if (!options.equals(FailoverRequest.FailoverOptions.NONE)) {
             ObjectNode own = json.putObject("tamada");
             own.put("wait_ms", options.stop().waitTime().toMillis());
             own.put("abort_transactions", options.stop().abortTransactions());
@@ -79,7 +79,7 @@ public final class RequestCodec {
                 own.put("former_primary_off_on_timeline", options.formerPrimaryOff().id());
             }
         }
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     private static void putIfAny(ObjectNode json, String field, @Nullable String value) {
@@ -114,19 +114,19 @@ public final class RequestCodec {
     }
 
     public static Bytes encodeFailsafe(SortedMap<String, String> urls) {
-        ObjectNode json = Json.object();
+        ObjectNode json = DcsJson.object();
         urls.forEach(json::put);
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     /// An empty value and `null` are what an empty object is.
     static @Nullable ObjectNode objectOrNothing(Bytes value) {
         if (value.length() == 0) {
-            return Json.object();
+            return DcsJson.object();
         }
-        return switch (Json.parse(value)) {
+        return switch (DcsJson.parse(value)) {
             case ObjectNode object -> object;
-            case JsonNode node when node.isNull() -> Json.object();
+            case JsonNode node when node.isNull() -> DcsJson.object();
             case null, default -> null;
         };
     }

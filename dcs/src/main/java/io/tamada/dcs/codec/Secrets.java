@@ -48,7 +48,7 @@ public final class Secrets {
             JsonNode node, Predicate<String> isSecret, UnaryOperator<String> redact) {
         return switch (node) {
             case ObjectNode object -> {
-                ObjectNode copy = Json.object();
+                ObjectNode copy = DcsJson.object();
                 for (Map.Entry<String, JsonNode> entry : sorted(object).entrySet()) {
                     if (isSecret.test(entry.getKey()) && !entry.getValue().isNull()) {
                         copy.put(entry.getKey(), HIDDEN);
@@ -59,12 +59,12 @@ public final class Secrets {
                 yield copy;
             }
             case ArrayNode list -> {
-                ArrayNode copy = Json.array();
+                ArrayNode copy = DcsJson.array();
                 list.forEach(item -> copy.add(hidden(item, isSecret, redact)));
                 yield copy;
             }
             case JsonNode text when text.isTextual() ->
-                    Json.object().textNode(redact.apply(text.textValue()));
+                    DcsJson.object().textNode(redact.apply(text.textValue()));
             default -> node;
         };
     }

@@ -95,10 +95,10 @@ final class SlotSettingsCodec {
             values.report(key, node, "an object with 'type'", "no such slot");
             return null;
         }
-        String database = Json.scalar(slot, ClusterSettings.SLOT_DATABASE.name());
-        String plugin = Json.scalar(slot, ClusterSettings.SLOT_PLUGIN.name());
+        String database = DcsJson.scalar(slot, ClusterSettings.SLOT_DATABASE.name());
+        String plugin = DcsJson.scalar(slot, ClusterSettings.SLOT_PLUGIN.name());
         boolean complete = database != null && plugin != null;
-        String type = Json.scalar(slot, ClusterSettings.SLOT_TYPE.name());
+        String type = DcsJson.scalar(slot, ClusterSettings.SLOT_TYPE.name());
         ClusterKind kind = kind(key, slot);
         return switch (type == null ? (complete ? "logical" : "physical") : type) {
             case "physical" -> new Permanent(null, kind);
@@ -160,16 +160,16 @@ final class SlotSettingsCodec {
         for (JsonNode item : all) {
             String type =
                     item instanceof ObjectNode fields
-                            ? Json.scalar(fields, ClusterSettings.IGNORED_TYPE.name())
+                            ? DcsJson.scalar(fields, ClusterSettings.IGNORED_TYPE.name())
                             : null;
             boolean typeKnown = type == null || type.equals("physical") || type.equals("logical");
             if (item instanceof ObjectNode fields && typeKnown && !fields.isEmpty()) {
                 matchers.add(
                         new Matcher(
-                                Json.scalar(fields, ClusterSettings.IGNORED_NAME.name()),
+                                DcsJson.scalar(fields, ClusterSettings.IGNORED_NAME.name()),
                                 type == null ? null : type.equals("physical"),
-                                Json.scalar(fields, ClusterSettings.IGNORED_DATABASE.name()),
-                                Json.scalar(fields, ClusterSettings.IGNORED_PLUGIN.name())));
+                                DcsJson.scalar(fields, ClusterSettings.IGNORED_DATABASE.name()),
+                                DcsJson.scalar(fields, ClusterSettings.IGNORED_PLUGIN.name())));
             } else {
                 values.report(
                         ClusterSettings.IGNORE_SLOTS.key(),

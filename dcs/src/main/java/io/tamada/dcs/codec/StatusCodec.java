@@ -19,7 +19,7 @@ public final class StatusCodec {
     private StatusCodec() {}
 
     public static Bytes encode(ClusterStatus status) {
-        ObjectNode json = Json.object();
+        ObjectNode json = DcsJson.object();
         json.put("optime", status.optime().value());
         if (!status.slots().isEmpty()) {
             ObjectNode slots = json.putObject("slots");
@@ -33,21 +33,21 @@ public final class StatusCodec {
                 retain.add(slot);
             }
         }
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     /// The status, or null when the value is not one. Single slots that make no sense are left
     /// out.
     public static @Nullable ClusterStatus decode(Bytes value) {
-        ObjectNode json = Json.parseObject(value);
+        ObjectNode json = DcsJson.parseObject(value);
         if (json == null) {
             return null;
         }
-        Long optime = Json.whole(json, "optime");
+        Long optime = DcsJson.longValue(json, "optime");
         SortedMap<String, Lsn> slots = new TreeMap<>();
         if (json.get("slots") instanceof ObjectNode all) {
             for (Map.Entry<String, JsonNode> slot : all.properties()) {
-                Long position = Json.whole(slot.getValue());
+                Long position = DcsJson.longValue(slot.getValue());
                 if (position != null) {
                     slots.put(slot.getKey(), new Lsn(position));
                 }

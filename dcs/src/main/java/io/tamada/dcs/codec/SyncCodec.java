@@ -15,26 +15,26 @@ public final class SyncCodec {
     public static Bytes encode(SyncState state) {
         List<String> sorted = new ArrayList<>(state.standbys());
         sorted.sort(null);
-        ObjectNode json = Json.object();
+        ObjectNode json = DcsJson.object();
         json.put("leader", state.leader());
         json.put("sync_standby", sorted.isEmpty() ? null : String.join(",", sorted));
         json.put("quorum", state.quorum());
-        return Json.write(json);
+        return DcsJson.write(json);
     }
 
     /// Null when the value is not a synchronous state. One without a leader says that there is
     /// none.
-    static RequestCodec.@Nullable Said<SyncState> decode(Bytes value) {
+    static RequestCodec.@Nullable DecodedRequest<SyncState> decode(Bytes value) {
         ObjectNode json = RequestCodec.objectOrNothing(value);
         if (json == null) {
             return null;
         }
-        String leader = RequestCodec.nonEmpty(Json.scalar(json, "leader"));
+        String leader = RequestCodec.nonEmpty(DcsJson.scalar(json, "leader"));
         if (leader == null) {
-            return new RequestCodec.Said<>(null);
+            return new RequestCodec.DecodedRequest<>(null);
         }
         List<String> standbys = new ArrayList<>();
-        String names = Json.scalar(json, "sync_standby");
+        String names = DcsJson.scalar(json, "sync_standby");
         if (names != null) {
             for (String name : names.split(",", -1)) {
                 if (!name.isBlank()) {
@@ -42,8 +42,8 @@ public final class SyncCodec {
                 }
             }
         }
-        Long quorum = Json.whole(json, "quorum");
+        Long quorum = DcsJson.longValue(json, "quorum");
         int votes = quorum == null ? 0 : Math.clamp(quorum.longValue(), 0, Integer.MAX_VALUE);
-        return new RequestCodec.Said<>(new SyncState(leader, standbys, votes));
+        return new RequestCodec.DecodedRequest<>(new SyncState(leader, standbys, votes));
     }
 }

@@ -3,8 +3,8 @@ package io.tamada.dcs.codec;
 /// Hears what was wrong with values that others have written.
 public interface Warnings {
 
-    /// @param sentence one, about the whole of what was found.
-    void warn(String sentence);
+    /// @param message one, about the whole of what was found.
+    void warn(String message);
 
     /// A setting that is not used as it was written.
     ///

@@ -8,10 +8,10 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.UnusableCertificateException;
+import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.platform.tls.PemFiles;
-import io.tamada.platform.tls.Renewed;
 import io.tamada.platform.tls.TlsFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -29,48 +29,49 @@ final class ChannelFactory {
 
     /// etcd closes connections that ping more often than every 5 s
     /// (`--grpc-keepalive-min-time`).
-    private static final long PING_EVERY_SECONDS = 8;
+    private static final long PING_INTERVAL_SECONDS = 8;
 
-    private static final long PING_ANSWER_WITHIN_SECONDS = 3;
+    private static final long PING_TIMEOUT_SECONDS = 3;
 
     /// A whole cluster fits in less than one tenth of this.
-    private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
+    private static final int MAX_MESSAGE_BYTES = 16 << 20;
 
     private final EventLoopGroup loops;
-    private final EtcdSettings.Protocol protocol;
-    private final @Nullable Renewed<SslContext> tls;
+    private final EtcdClientSettings.EtcdProtocol protocol;
+    private final @Nullable FileBackedValue<SslContext> tls;
 
     /// @throws UnusableCertificateException naming the file that cannot be used and why.
-    ChannelFactory(EtcdSettings settings, EventLoopGroup loops) {
+    ChannelFactory(EtcdClientSettings settings, EventLoopGroup loops) {
         this.loops = loops;
         protocol = settings.protocol();
         // A domain's records say whether its endpoints speak TLS.
         boolean mayNeed =
-                protocol == EtcdSettings.Protocol.HTTPS || settings.search().domain() != null;
+                protocol == EtcdClientSettings.EtcdProtocol.HTTPS
+                        || settings.search().domain() != null;
         tls = mayNeed ? certificates(settings) : null;
     }
 
     private ChannelFactory(
             EventLoopGroup loops,
-            EtcdSettings.Protocol protocol,
-            @Nullable Renewed<SslContext> tls) {
+            EtcdClientSettings.EtcdProtocol protocol,
+            @Nullable FileBackedValue<SslContext> tls) {
         this.loops = loops;
         this.protocol = protocol;
         this.tls = tls;
     }
 
-    private static Renewed<SslContext> certificates(EtcdSettings settings) {
+    private static FileBackedValue<SslContext> certificates(EtcdClientSettings settings) {
         try {
-            return new Renewed<>(
+            return new FileBackedValue<>(
                     Arrays.asList(settings.cacert(), settings.cert(), settings.key()),
                     () -> context(settings),
-                    trouble -> {
-                        if (trouble == null) {
+                    problem -> {
+                        if (problem == null) {
                             LOG.debug("the certificates for etcd were read again");
                         } else {
                             LOG.warn(
                                     "{}; the certificates of before stay in use",
-                                    trouble.getMessage());
+                                    problem.getMessage());
                         }
                     });
         } catch (TlsFileException unusable) {
@@ -78,12 +79,12 @@ final class ChannelFactory {
         }
     }
 
-    private static SslContext context(EtcdSettings settings) throws TlsFileException {
+    private static SslContext context(EtcdClientSettings settings) throws TlsFileException {
         SslContextBuilder builder = GrpcSslContexts.forClient();
-        Path authorities = settings.cacert();
+        Path caFile = settings.cacert();
         Path certificate = settings.cert();
-        if (authorities != null) {
-            builder.trustManager(named("etcd3.cacert", () -> PemFiles.trust(authorities)[0]));
+        if (caFile != null) {
+            builder.trustManager(named("etcd3.cacert", () -> PemFiles.trust(caFile)[0]));
         }
         if (certificate != null) {
             builder.keyManager(
@@ -98,7 +99,8 @@ final class ChannelFactory {
         }
     }
 
-    private static <T> T named(String settings, Renewed.Maker<T> maker) throws TlsFileException {
+    private static <T> T named(String settings, FileBackedValue.ValueLoader<T> maker)
+            throws TlsFileException {
         try {
             return maker.make();
         } catch (TlsFileException unusable) {
@@ -107,11 +109,11 @@ final class ChannelFactory {
     }
 
     /// The same for endpoints that speak this.
-    ChannelFactory speaking(EtcdSettings.Protocol wanted) {
+    ChannelFactory withProtocol(EtcdClientSettings.EtcdProtocol wanted) {
         return wanted == protocol ? this : new ChannelFactory(loops, wanted, tls);
     }
 
-    EtcdSettings.Protocol protocol() {
+    EtcdClientSettings.EtcdProtocol protocol() {
         return protocol;
     }
 
@@ -129,10 +131,10 @@ final class ChannelFactory {
                         .disableRetry()
                         .disableServiceConfigLookUp()
                         .proxyDetector(_ -> null)
-                        .keepAliveTime(PING_EVERY_SECONDS, TimeUnit.SECONDS)
-                        .keepAliveTimeout(PING_ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS)
-                        .maxInboundMessageSize(LARGEST_MESSAGE_BYTES);
-        return (tls == null || protocol == EtcdSettings.Protocol.HTTP
+                        .keepAliveTime(PING_INTERVAL_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+        return (tls == null || protocol == EtcdClientSettings.EtcdProtocol.HTTP
                         ? builder.usePlaintext()
                         : builder.sslContext(tls.current()))
                 .build();

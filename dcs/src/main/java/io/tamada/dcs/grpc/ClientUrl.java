@@ -1,28 +1,28 @@
 package io.tamada.dcs.grpc;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdSettings.Protocol;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An address under which a member of etcd wants to be asked, such as `https://10.0.0.1:2379`.
-record ClientUrl(Protocol protocol, HostPort address) {
+record ClientUrl(EtcdProtocol protocol, HostPort address) {
 
     /// Null for what is no such address: a Unix socket, or nonsense.
     static @Nullable ClientUrl parse(String text) {
-        Protocol protocol =
+        EtcdProtocol protocol =
                 text.startsWith("http://")
-                        ? Protocol.HTTP
-                        : text.startsWith("https://") ? Protocol.HTTPS : null;
-        HostPort address = HostPort.ofUrl(text, EtcdSettings.USUAL_PORT);
+                        ? EtcdProtocol.HTTP
+                        : text.startsWith("https://") ? EtcdProtocol.HTTPS : null;
+        HostPort address = HostPort.ofUrl(text, EtcdClientSettings.DEFAULT_PORT);
         return protocol == null || address == null ? null : new ClientUrl(protocol, address);
     }
 
     /// Those that can be asked in this way: a password is not sent in clear because one member says
     /// so. An address of all interfaces is none to connect to.
-    static List<HostPort> addresses(List<String> urls, Protocol protocol) {
+    static List<HostPort> addresses(List<String> urls, EtcdProtocol protocol) {
         List<HostPort> addresses = new ArrayList<>();
         for (String text : urls) {
             ClientUrl url = parse(text);

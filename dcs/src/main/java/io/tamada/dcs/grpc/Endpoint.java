@@ -112,7 +112,7 @@ final class Endpoint {
     }
 
     /// @return how long calls have waited on this channel since its last answer.
-    Duration waitedInVain(Duration time) {
+    Duration recordTimeout(Duration time) {
         return Duration.ofNanos(unansweredNanos.addAndGet(time.toNanos()));
     }
 

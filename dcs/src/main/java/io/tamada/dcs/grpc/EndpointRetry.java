@@ -1,6 +1,6 @@
 package io.tamada.dcs.grpc;
 
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 final class EndpointRetry {
 
     /// The longest that one endpoint is waited for in the first round when there are others.
-    private static final Duration LONGEST_FIRST_TRY = Duration.ofSeconds(1);
+    private static final Duration MAX_FIRST_TRY = Duration.ofSeconds(1);
 
     /// After all endpoints have failed, so long nobody is asked.
-    private static final Duration PAUSE_BETWEEN_ROUNDS = Duration.ofMillis(100);
+    private static final Duration ROUND_DELAY = Duration.ofMillis(100);
 
     /// With less time than this nobody is asked: the answer could not come, and the endpoint
     /// would be blamed for it.
-    private static final Duration LEAST_TRY = Duration.ofMillis(10);
+    private static final Duration MIN_TRY = Duration.ofMillis(10);
 
     /// With less time than this left nobody is asked a second time.
-    private static final Duration LEAST_LATER_TRY = Duration.ofMillis(100);
+    private static final Duration MIN_LATER_TRY = Duration.ofMillis(100);
 
     /// Doubling stops here; the end of the timeout is nearer anyway.
-    private static final int MOST_DOUBLINGS = 10;
+    private static final int MAX_DOUBLINGS = 10;
 
     private final Endpoints endpoints;
     private final long endNanos;
@@ -45,13 +45,13 @@ final class EndpointRetry {
 
     private Duration firstTry(Duration timeout) {
         Duration share = timeout.dividedBy(endpoints.servers() + 1L);
-        return share.compareTo(LONGEST_FIRST_TRY) < 0 ? share : LONGEST_FIRST_TRY;
+        return share.compareTo(MAX_FIRST_TRY) < 0 ? share : MAX_FIRST_TRY;
     }
 
     /// The next endpoint to ask, or null when there is no time for another.
     @Nullable Endpoint next() {
         boolean isFirst = round == 0 && asked.isEmpty();
-        Duration least = isFirst ? LEAST_TRY : LEAST_LATER_TRY;
+        Duration least = isFirst ? MIN_TRY : MIN_LATER_TRY;
         if (leftNanos() < least.toNanos() || Thread.currentThread().isInterrupted()) {
             return null;
         }
@@ -71,8 +71,8 @@ final class EndpointRetry {
     }
 
     /// How long the endpoint at hand is waited for.
-    Duration patience() {
-        long nanos = firstTry.toNanos() << Math.min(round, MOST_DOUBLINGS);
+    Duration timeout() {
+        long nanos = firstTry.toNanos() << Math.min(round, MAX_DOUBLINGS);
         return Duration.ofNanos(Math.max(1, Math.min(nanos, leftNanos())));
     }
 
@@ -86,11 +86,11 @@ final class EndpointRetry {
     }
 
     private boolean pause() {
-        if (leftNanos() < PAUSE_BETWEEN_ROUNDS.plus(LEAST_LATER_TRY).toNanos()) {
+        if (leftNanos() < ROUND_DELAY.plus(MIN_LATER_TRY).toNanos()) {
             return false;
         }
         try {
-            Thread.sleep(PAUSE_BETWEEN_ROUNDS);
+            Thread.sleep(ROUND_DELAY);
             return true;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -108,14 +108,14 @@ final class EndpointRetry {
         hasFailed = true;
     }
 
-    <A> KvReply<A> fruitless() {
+    <A> KvResult<A> exhausted() {
         String unasked =
                 endpoints.count() == 0 ? "no endpoint is known" : "there was no time to ask";
         // Another call may have had an answer meanwhile.
         String faults = String.join("; ", endpoints.faults());
         String reason = hasFailed && !faults.isEmpty() ? faults : unasked;
         return maybeApplied
-                ? new KvReply.Unknown<>(reason)
-                : new KvReply.NotApplied<>(KvReply.Cause.UNREACHABLE, reason);
+                ? new KvResult.Unknown<>(reason)
+                : new KvResult.NotApplied<>(KvResult.NotAppliedCause.UNREACHABLE, reason);
     }
 }

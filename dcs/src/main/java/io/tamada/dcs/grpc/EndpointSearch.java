@@ -5,8 +5,8 @@ import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdSettings.Protocol;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,34 +24,34 @@ final class EndpointSearch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointSearch.class);
 
     /// The connection is being opened: what asks it now must find somebody there.
-    private static final Duration FIRST_LOOK_UP_WITHIN = Duration.ofSeconds(5);
+    private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration BEFORE_THE_FIRST_QUESTION = Duration.ofSeconds(1);
-    private static final Duration AFTER_AN_ANSWER = Duration.ofSeconds(20);
-    private static final Duration MEMBERS_GOOD_FOR = Duration.ofSeconds(150);
-    private static final Duration AFTER_NONE = Duration.ofSeconds(5);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+    private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
+    private static final Duration DELAY_AFTER_SUCCESS = Duration.ofSeconds(20);
+    private static final Duration MEMBERS_MAX_AGE = Duration.ofSeconds(150);
+    private static final Duration DELAY_AFTER_FAILURE = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
-    private final EtcdSettings settings;
+    private final EtcdClientSettings settings;
     private final ServiceRecords records;
     private final Endpoints endpoints;
-    private final Credentials credentials;
+    private final EtcdAuthToken credentials;
     private final ChannelFactory channels;
     private final Thread thread;
     private List<HostPort> ofDomain = List.of();
     private List<HostPort> ofMembers = List.of();
-    private Protocol protocol;
+    private EtcdProtocol protocol;
     private long listedInTerm = -1;
     private long listedNanos;
-    private boolean told;
-    private boolean complained;
+    private boolean reported;
+    private boolean warned;
     private volatile boolean closed;
 
     EndpointSearch(
-            EtcdSettings settings,
+            EtcdClientSettings settings,
             ServiceRecords records,
             Endpoints endpoints,
-            Credentials credentials,
+            EtcdAuthToken credentials,
             ChannelFactory channels) {
         this.settings = settings;
         this.records = records;
@@ -64,16 +64,16 @@ final class EndpointSearch implements AutoCloseable {
 
     /// Begins. Where no endpoint is named it waits for the first answer of DNS, for a while.
     void start() {
-        EtcdSettings.Search search = settings.search();
+        EtcdClientSettings.EndpointDiscovery search = settings.search();
         if (search.domain() == null && !search.members()) {
             return;
         }
         thread.start();
         if (settings.endpoints().isEmpty()) {
-            long endNanos = System.nanoTime() + FIRST_LOOK_UP_WITHIN.toNanos();
+            long endNanos = System.nanoTime() + FIRST_LOOKUP_TIMEOUT.toNanos();
             synchronized (this) {
                 try {
-                    while (!told && endNanos - System.nanoTime() > 0) {
+                    while (!reported && endNanos - System.nanoTime() > 0) {
                         wait(Math.max(1, (endNanos - System.nanoTime()) / 1_000_000));
                     }
                 } catch (InterruptedException _) {
@@ -85,12 +85,12 @@ final class EndpointSearch implements AutoCloseable {
 
     private void run() {
         boolean known = lookUp();
-        Duration pause = BEFORE_THE_FIRST_QUESTION;
+        Duration pause = INITIAL_DELAY;
         while (!closed) {
             try {
                 Thread.sleep(pause);
                 known = lookUp();
-                known &= !areMembersDue() || askForMembers();
+                known &= !areMembersDue() || queryMembers();
             } catch (InterruptedException _) {
                 // Closed, or nobody's business: the loop finds out.
                 known = false;
@@ -98,36 +98,36 @@ final class EndpointSearch implements AutoCloseable {
                 LOG.error("the search for etcd's endpoints has failed and goes on", bug);
                 known = false;
             }
-            pause = known ? AFTER_AN_ANSWER : AFTER_NONE;
+            pause = known ? DELAY_AFTER_SUCCESS : DELAY_AFTER_FAILURE;
         }
     }
 
     /// @return whether nothing is left to be asked.
     private boolean lookUp() {
-        EtcdSettings.Search search = settings.search();
+        EtcdClientSettings.EndpointDiscovery search = settings.search();
         if (search.domain() == null) {
             return true;
         }
         try {
-            ServiceRecords.Found found =
+            ServiceRecords.ResolvedEndpoints found =
                     records.lookUp(
                             search.domain(),
                             search.suffix(),
-                            settings.protocol() == Protocol.HTTPS);
+                            settings.protocol() == EtcdProtocol.HTTPS);
             protocol = found.protocol();
             ofDomain = found.endpoints();
-            complained = false;
-            tell();
+            warned = false;
+            report();
             return true;
         } catch (NamingException | IllegalArgumentException failure) {
-            if (!complained) {
+            if (!warned) {
                 LOG.warn(
                         "etcd3.srv: {} names no endpoints of etcd, asking again every {} s: {}",
                         search.domain(),
-                        AFTER_NONE.toSeconds(),
+                        DELAY_AFTER_FAILURE.toSeconds(),
                         failure.getMessage());
             }
-            complained = true;
+            warned = true;
             return false;
         }
     }
@@ -137,10 +137,10 @@ final class EndpointSearch implements AutoCloseable {
         return endpoints.term() != listedInTerm
                 || !endpoints.unreachable().isEmpty()
                 || !endpoints.faults().isEmpty()
-                || System.nanoTime() - listedNanos > MEMBERS_GOOD_FOR.toNanos();
+                || System.nanoTime() - listedNanos > MEMBERS_MAX_AGE.toNanos();
     }
 
-    private boolean askForMembers() {
+    private boolean queryMembers() {
         if (!settings.search().members()) {
             return true;
         }
@@ -148,18 +148,18 @@ final class EndpointSearch implements AutoCloseable {
         if (endpoint == null || endpoint.clusterId() == 0) {
             return false;
         }
-        if (credentials.ensure(endpoint, ANSWER_WITHIN) != null) {
+        if (credentials.ensure(endpoint, RESPONSE_TIMEOUT) != null) {
             return false;
         }
-        return switch (Attempt.call(
+        return switch (CallAttempt.call(
                 endpoint.channel(),
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.getDefaultInstance(),
                 credentials.headers(),
-                ANSWER_WITHIN)) {
-            case Attempt.Answered<MemberListResponse>(MemberListResponse answer) -> {
-                if (endpoints.judge(endpoint, Wire.header(answer.getHeader()))
-                        != Endpoints.Verdict.CURRENT) {
+                RESPONSE_TIMEOUT)) {
+            case CallAttempt.Answered<MemberListResponse>(MemberListResponse answer) -> {
+                if (endpoints.judge(endpoint, EtcdMessages.header(answer.getHeader()))
+                        != Endpoints.EndpointState.CURRENT) {
                     yield false;
                 }
                 ofMembers = clientAddresses(answer.getMembersList(), protocol);
@@ -170,32 +170,32 @@ final class EndpointSearch implements AutoCloseable {
                     // Of another machine: here somebody else may answer there.
                     ofMembers = ofMembers.stream().filter(a -> !a.isLoopback()).toList();
                 }
-                tell();
+                report();
                 yield true;
             }
             // Whoever needs etcd tells of it.
-            case Attempt.Failed<MemberListResponse> _ -> false;
+            case CallAttempt.Failed<MemberListResponse> _ -> false;
         };
     }
 
-    private void tell() {
+    private void report() {
         List<HostPort> all = new ArrayList<>(ofDomain);
         for (HostPort address : ofMembers) {
             if (!all.contains(address)) {
                 all.add(address);
             }
         }
-        ChannelFactory speaking = channels.speaking(protocol);
+        ChannelFactory speaking = channels.withProtocol(protocol);
         endpoints.found(all, address -> new Endpoint(address, speaking));
         synchronized (this) {
-            told = true;
+            reported = true;
             notifyAll();
         }
     }
 
     /// Where members say that clients reach them. A member that has none has not begun yet; a
     /// learner serves nobody.
-    static List<HostPort> clientAddresses(List<Member> members, Protocol protocol) {
+    static List<HostPort> clientAddresses(List<Member> members, EtcdProtocol protocol) {
         List<String> urls = new ArrayList<>();
         for (Member member : members) {
             if (!member.getIsLearner()) {

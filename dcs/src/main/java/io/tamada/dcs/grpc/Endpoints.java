@@ -1,7 +1,7 @@
 package io.tamada.dcs.grpc;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.grpc.EndpointNews.Trouble;
+import io.tamada.dcs.grpc.EndpointLog.EndpointProblem;
 import io.tamada.dcs.kv.EtcdKv.Header;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class Endpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
 
     /// An endpoint that did not answer may be stopped or cut off; asking again costs a timeout.
-    private static final Duration AVOID_SILENT = Duration.ofSeconds(10);
+    private static final Duration AVOID_UNREACHABLE = Duration.ofSeconds(10);
 
     private static final Duration CONNECTION_KEPT_FOR = Duration.ofSeconds(1);
 
@@ -31,12 +31,12 @@ final class Endpoints {
     private static final Duration AVOID_STALE = Duration.ofSeconds(5);
 
     /// Longer than a leader of etcd goes on that has lost its followers: one election timeout.
-    private static final Duration BEGUN_ANEW_AFTER = Duration.ofSeconds(10);
+    private static final Duration RECREATED_AFTER = Duration.ofSeconds(10);
 
     /// Those that the configuration names.
     private final List<Endpoint> named;
 
-    private final EndpointNews news;
+    private final EndpointLog endpointLog;
     private volatile Ring ring;
     private volatile Runnable refresh = () -> {};
     private long clusterId;
@@ -45,18 +45,18 @@ final class Endpoints {
     /// Since when every endpoint has been in a lower term than that.
     private @Nullable Long lowerSinceNanos;
 
-    private final Duration begunAnewAfter;
+    private final Duration recreatedAfter;
 
-    /// @param news what other connections to the same etcd have told of it.
-    Endpoints(List<Endpoint> named, EndpointNews news) {
-        this(named, news, BEGUN_ANEW_AFTER);
+    /// @param endpointLog what other connections to the same etcd have told of it.
+    Endpoints(List<Endpoint> named, EndpointLog endpointLog) {
+        this(named, endpointLog, RECREATED_AFTER);
     }
 
-    Endpoints(List<Endpoint> named, EndpointNews news, Duration begunAnewAfter) {
-        this.begunAnewAfter = begunAnewAfter;
+    Endpoints(List<Endpoint> named, EndpointLog endpointLog, Duration recreatedAfter) {
+        this.recreatedAfter = recreatedAfter;
         this.named = List.copyOf(named);
         this.ring = new Ring(this.named, 0);
-        this.news = news;
+        this.endpointLog = endpointLog;
     }
 
     /// @param current the place of the one that answered last.
@@ -125,7 +125,7 @@ final class Endpoints {
         }
         List<Endpoint> before = ring.all();
         if (!all.equals(before)) {
-            if (news.isNewlyKnown(all.toString())) {
+            if (endpointLog.isNewlyKnown(all.toString())) {
                 LOG.info("etcd has the endpoints {}", all);
             }
             ring = new Ring(List.copyOf(all), Math.max(0, all.indexOf(settled)));
@@ -167,17 +167,17 @@ final class Endpoints {
 
     /// The endpoint has answered well: it is asked first from now on.
     void settleOn(Endpoint endpoint) {
-        news.isOver(this, endpoint.address());
+        endpointLog.isOver(this, endpoint.address());
         if (endpoint != current()) {
-            settleAnew(endpoint);
+            settleAgain(endpoint);
         }
     }
 
-    private synchronized void settleAnew(Endpoint endpoint) {
+    private synchronized void settleAgain(Endpoint endpoint) {
         int index = ring.all().indexOf(endpoint);
         // It may have left etcd while it answered.
         if (index >= 0) {
-            if (news.isNewlyAsked(endpoint.address())) {
+            if (endpointLog.isNewlyAsked(endpoint.address())) {
                 LOG.info("etcd is now asked at {}", endpoint);
             }
             ring = new Ring(ring.all(), index);
@@ -188,15 +188,15 @@ final class Endpoints {
     /// explains. The connection stays at first: new TLS handshakes with every endpoint would take
     /// the time that is left for a renewal.
     void late(Endpoint endpoint, Duration waited, String reason) {
-        if (endpoint.waitedInVain(waited).compareTo(CONNECTION_KEPT_FOR) >= 0) {
+        if (endpoint.recordTimeout(waited).compareTo(CONNECTION_KEPT_FOR) >= 0) {
             endpoint.discard();
         }
-        failed(endpoint, AVOID_SILENT, reason);
+        failed(endpoint, AVOID_UNREACHABLE, reason);
     }
 
-    void silent(Endpoint endpoint, String reason) {
+    void timedOut(Endpoint endpoint, String reason) {
         endpoint.discard();
-        failed(endpoint, AVOID_SILENT, reason);
+        failed(endpoint, AVOID_UNREACHABLE, reason);
     }
 
     void refusing(Endpoint endpoint, String reason) {
@@ -205,17 +205,17 @@ final class Endpoints {
 
     /// Said once, until the endpoint answers again.
     private void failed(Endpoint endpoint, Duration avoid, String reason) {
-        if (isNews(endpoint, Trouble.SILENT)) {
+        if (isNewProblem(endpoint, EndpointProblem.UNREACHABLE)) {
             LOG.warn("etcd at {} does not answer: {}", endpoint, reason);
         }
         endpoint.avoidFor(avoid);
         endpoint.failed();
     }
 
-    enum Verdict {
+    enum EndpointState {
         CURRENT,
         /// The answer is of a lower term than one seen before.
-        LEFT_BEHIND,
+        STALE,
         OTHER_CLUSTER
     }
 
@@ -223,26 +223,26 @@ final class Endpoints {
     /// only when every endpoint has come to speak for it, because then etcd was made anew. Of those
     /// that only the former cluster has told of it is enough that they answer no more, and of a
     /// minority of the named ones: the former cluster cannot live there.
-    synchronized Verdict judge(Endpoint endpoint, Header header) {
+    synchronized EndpointState judge(Endpoint endpoint, Header header) {
         endpoint.answeredFrom(header.clusterId(), header.raftTerm());
         if (header.clusterId() != clusterId) {
-            if (clusterId != 0 && !allSay(known -> known.clusterId() == header.clusterId())) {
-                if (isNews(endpoint, Trouble.OTHER_CLUSTER)) {
+            if (clusterId != 0 && !allReport(known -> known.clusterId() == header.clusterId())) {
+                if (isNewProblem(endpoint, EndpointProblem.OTHER_CLUSTER)) {
                     LOG.warn(
                             "etcd at {} belongs to another cluster than before; if etcd was made"
                                     + " anew, correct etcd3.hosts and restart this agent",
                             endpoint);
                 }
                 endpoint.avoidFor(AVOID_STALE);
-                return Verdict.OTHER_CLUSTER;
+                return EndpointState.OTHER_CLUSTER;
             }
-            if (clusterId != 0 && news.isNewCluster(header.clusterId())) {
+            if (clusterId != 0 && endpointLog.isNewCluster(header.clusterId())) {
                 LOG.warn("the endpoints of etcd belong to another cluster than before");
             }
             clusterId = header.clusterId();
             highestTerm = 0;
         }
-        if (header.raftTerm() < highestTerm && isBegunAnew()) {
+        if (header.raftTerm() < highestTerm && isRecreated()) {
             LOG.warn(
                     "etcd was in term {} and is in term {} by all of its endpoints: it was emptied or"
                             + " restored",
@@ -251,7 +251,7 @@ final class Endpoints {
             highestTerm = 0;
         }
         if (header.raftTerm() < highestTerm) {
-            if (isNews(endpoint, Trouble.LEFT_BEHIND)) {
+            if (isNewProblem(endpoint, EndpointProblem.STALE)) {
                 LOG.warn(
                         "etcd at {} is left behind in term {}, the cluster is in term {}",
                         endpoint,
@@ -259,23 +259,23 @@ final class Endpoints {
                         highestTerm);
             }
             endpoint.avoidFor(AVOID_STALE);
-            return Verdict.LEFT_BEHIND;
+            return EndpointState.STALE;
         }
         highestTerm = header.raftTerm();
         lowerSinceNanos = null;
-        return Verdict.CURRENT;
+        return EndpointState.CURRENT;
     }
 
-    private boolean isNews(Endpoint endpoint, Trouble trouble) {
-        return news.isNews(this, endpoint.address(), trouble);
+    private boolean isNewProblem(Endpoint endpoint, EndpointProblem problem) {
+        return endpointLog.isNewProblem(this, endpoint.address(), problem);
     }
 
     /// Of an etcd that was emptied or restored with the members it had, the cluster has the same
     /// name and begins again at a low term. A member that was left behind stands alone with its
     /// term, and a leader that was deposed unheard gives up within moments.
-    private boolean isBegunAnew() {
+    private boolean isRecreated() {
         long highest = highestTerm;
-        if (!allSay(known -> known.term() > 0 && known.term() < highest)) {
+        if (!allReport(known -> known.term() > 0 && known.term() < highest)) {
             lowerSinceNanos = null;
             return false;
         }
@@ -283,10 +283,10 @@ final class Endpoints {
         if (lowerSinceNanos == null) {
             lowerSinceNanos = now;
         }
-        return now - lowerSinceNanos >= begunAnewAfter.toNanos();
+        return now - lowerSinceNanos >= recreatedAfter.toNanos();
     }
 
-    private boolean allSay(Predicate<Endpoint> isSaid) {
+    private boolean allReport(Predicate<Endpoint> isSaid) {
         int speaking = 0;
         int gone = 0;
         for (Endpoint endpoint : ring.all()) {

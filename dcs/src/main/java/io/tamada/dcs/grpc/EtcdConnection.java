@@ -7,8 +7,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tamada.core.lease.LeaseState;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.EtcdMaintenance;
-import io.tamada.dcs.EtcdSettings;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import java.time.Duration;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// that and leaves the leases alone.
 public final class EtcdConnection implements AutoCloseable {
 
-    private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final EventLoopGroup loops;
-    private final EndpointNews news;
+    private final EndpointLog endpointLog;
     private final Endpoints endpoints;
-    private final Credentials credentials;
+    private final EtcdAuthToken credentials;
     private final EndpointSearch search;
     private final ChannelFactory channels;
     private final EtcdKv kv;
@@ -39,40 +39,41 @@ public final class EtcdConnection implements AutoCloseable {
     private final List<EtcdWatch> watches = new ArrayList<>();
 
     private EtcdConnection(
-            EtcdSettings settings,
+            EtcdClientSettings settings,
             EventLoopGroup loops,
             ChannelFactory channels,
-            EndpointNews news,
+            EndpointLog endpointLog,
             ServiceRecords records) {
         this.loops = loops;
-        this.news = news;
+        this.endpointLog = endpointLog;
         List<Endpoint> ring = new ArrayList<>();
         for (HostPort address : settings.endpoints()) {
             ring.add(new Endpoint(address, channels));
         }
-        endpoints = new Endpoints(ring, news);
-        credentials = new Credentials(settings);
+        endpoints = new Endpoints(ring, endpointLog);
+        credentials = new EtcdAuthToken(settings);
         search = new EndpointSearch(settings, records, endpoints, credentials, channels);
         this.channels = channels;
-        Calls calls = new Calls(endpoints, credentials);
+        EtcdCalls calls = new EtcdCalls(endpoints, credentials);
         kv = new GrpcEtcdKv(calls);
         leases = new LeaseQuery(calls);
         cluster = new GrpcEtcdCluster(calls, credentials, channels);
     }
 
     /// @throws IllegalArgumentException naming the certificate file that cannot be used.
-    public static EtcdConnection open(EtcdSettings settings) {
-        return open(settings, new EndpointNews(), new ServiceRecords(null));
+    public static EtcdConnection open(EtcdClientSettings settings) {
+        return open(settings, new EndpointLog(), new ServiceRecords(null));
     }
 
     /// A second connection to the same etcd. Trouble that both meet is told once.
     ///
     /// @throws IllegalArgumentException naming the certificate file that cannot be used.
-    public EtcdConnection openBeside(EtcdSettings settings) {
-        return open(settings, news, new ServiceRecords(null));
+    public EtcdConnection openAdditional(EtcdClientSettings settings) {
+        return open(settings, endpointLog, new ServiceRecords(null));
     }
 
-    static EtcdConnection open(EtcdSettings settings, EndpointNews news, ServiceRecords records) {
+    static EtcdConnection open(
+            EtcdClientSettings settings, EndpointLog endpointLog, ServiceRecords records) {
         EventLoopGroup loops =
                 new MultiThreadIoEventLoopGroup(
                         1,
@@ -81,7 +82,11 @@ public final class EtcdConnection implements AutoCloseable {
         try {
             EtcdConnection connection =
                     new EtcdConnection(
-                            settings, loops, new ChannelFactory(settings, loops), news, records);
+                            settings,
+                            loops,
+                            new ChannelFactory(settings, loops),
+                            endpointLog,
+                            records);
             connection.search.start();
             return connection;
         } catch (IllegalArgumentException unusable) {
@@ -132,7 +137,7 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     /// From now on user and password are those of these settings, whenever they are asked for.
-    public void identify(Supplier<EtcdSettings> live) {
+    public void identify(Supplier<EtcdClientSettings> live) {
         credentials.use(live);
     }
 
@@ -175,7 +180,7 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     private static void end(EventLoopGroup loops) {
-        loops.shutdownGracefully(0, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(CLOSE_WITHIN.toMillis());
+        loops.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
     }
 }

@@ -19,35 +19,35 @@ public final class EtcdWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdWatch.class);
 
     /// How often the stream is asked for a sign of life while one is overdue.
-    private static final Duration ASK_EVERY = Duration.ofSeconds(1);
+    private static final Duration PROGRESS_REQUEST_INTERVAL = Duration.ofSeconds(1);
 
     /// A stream that has not answered for so long is given up.
-    private static final Duration SILENT_AT_MOST = Duration.ofSeconds(3);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(50);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Endpoints endpoints;
-    private final Credentials credentials;
+    private final EtcdAuthToken credentials;
     private final Bytes prefix;
     private final ChangeListener listener;
-    private final Runnable begun;
+    private final Runnable onStart;
     private final Thread thread;
     private volatile boolean closed;
     private volatile Duration rest = Duration.ZERO;
 
     EtcdWatch(
             Endpoints endpoints,
-            Credentials credentials,
+            EtcdAuthToken credentials,
             Bytes prefix,
             ChangeListener listener,
-            Runnable begun) {
+            Runnable onStart) {
         this.endpoints = endpoints;
         this.credentials = credentials;
         this.prefix = prefix;
         this.listener = listener;
-        this.begun = begun;
+        this.onStart = onStart;
         thread = Thread.ofPlatform().name("tamada-etcd-watch").daemon().unstarted(this::run);
     }
 
@@ -61,11 +61,11 @@ public final class EtcdWatch implements AutoCloseable {
     }
 
     private void run() {
-        Duration pause = SHORTEST_PAUSE;
+        Duration pause = MIN_RETRY_DELAY;
         while (!closed) {
             try {
                 boolean lived = watchOnce();
-                pause = lived ? SHORTEST_PAUSE : longer(pause);
+                pause = lived ? MIN_RETRY_DELAY : longer(pause);
                 Thread.sleep(pause);
             } catch (InterruptedException _) {
                 if (!closed) {
@@ -73,14 +73,14 @@ public final class EtcdWatch implements AutoCloseable {
                 }
             } catch (RuntimeException bug) {
                 LOG.error("the watch has failed and goes on", bug);
-                LockSupport.parkNanos(LONGEST_PAUSE.toNanos());
+                LockSupport.parkNanos(MAX_RETRY_DELAY.toNanos());
             }
         }
     }
 
     private static Duration longer(Duration pause) {
         Duration doubled = pause.multipliedBy(2);
-        return doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
+        return doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
     }
 
     /// Watches until the stream ends.
@@ -92,30 +92,31 @@ public final class EtcdWatch implements AutoCloseable {
         if (endpoint == null) {
             return false;
         }
-        var refused = credentials.ensure(endpoint, SILENT_AT_MOST);
+        var refused = credentials.ensure(endpoint, IDLE_TIMEOUT);
         if (refused != null) {
             gaveUp(endpoint, refused.failure(), refused.reason());
             return false;
         }
-        WatchStream stream = new WatchStream(prefix, listener, begun);
+        WatchStream stream = new WatchStream(prefix, listener, onStart);
         try {
             stream.open(endpoint.channel(), credentials.headers());
 
             boolean asked = false;
-            while (!stream.endsWithin(asked ? ASK_EVERY : untilQuestion(stream))) {
+            while (!stream.endsWithin(
+                    asked ? PROGRESS_REQUEST_INTERVAL : untilProgressRequest(stream))) {
                 endpoints.refresh();
                 if (!endpoints.has(endpoint)) {
                     return true;
                 }
                 Duration overdue =
-                        stream.wasConfirmed() ? stream.silence().minus(rest) : stream.silence();
-                if (overdue.compareTo(SILENT_AT_MOST) > 0 && asked) {
-                    endpoints.silent(endpoint, "the watch is silent");
+                        stream.wasConfirmed() ? stream.idleTime().minus(rest) : stream.idleTime();
+                if (overdue.compareTo(IDLE_TIMEOUT) > 0 && asked) {
+                    endpoints.timedOut(endpoint, "the watch is silent");
                     return stream.wasConfirmed();
                 }
                 asked = !overdue.isNegative();
                 if (asked) {
-                    stream.askForProgress();
+                    stream.requestProgress();
                 }
             }
             gaveUp(endpoint, stream.failure(), stream.reason());
@@ -125,12 +126,14 @@ public final class EtcdWatch implements AutoCloseable {
         }
     }
 
-    private Duration untilQuestion(WatchStream stream) {
-        Duration left = rest.minus(stream.silence());
-        return stream.wasConfirmed() && left.compareTo(ASK_EVERY) > 0 ? left : ASK_EVERY;
+    private Duration untilProgressRequest(WatchStream stream) {
+        Duration left = rest.minus(stream.idleTime());
+        return stream.wasConfirmed() && left.compareTo(PROGRESS_REQUEST_INTERVAL) > 0
+                ? left
+                : PROGRESS_REQUEST_INTERVAL;
     }
 
-    private void gaveUp(Endpoint endpoint, Attempt.Failure failure, String reason) {
+    private void gaveUp(Endpoint endpoint, CallAttempt.CallFailure failure, String reason) {
         if (closed) {
             return;
         }
@@ -148,7 +151,7 @@ public final class EtcdWatch implements AutoCloseable {
         closed = true;
         thread.interrupt();
         try {
-            thread.join(CLOSE_WITHIN);
+            thread.join(CLOSE_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

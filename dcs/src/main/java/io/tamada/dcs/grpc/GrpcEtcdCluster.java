@@ -27,10 +27,10 @@ import io.grpc.MethodDescriptor;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster;
 import io.tamada.dcs.EtcdMaintenance;
-import io.tamada.dcs.grpc.Calls.Call;
-import io.tamada.dcs.grpc.Calls.Repetition;
+import io.tamada.dcs.grpc.EtcdCalls.EtcdCall;
+import io.tamada.dcs.grpc.EtcdCalls.Repetition;
 import io.tamada.dcs.kv.EtcdKv.Header;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,21 +39,21 @@ import java.util.function.Function;
 /// The Cluster and Maintenance services of etcd.
 final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
 
-    private final Calls calls;
-    private final Credentials credentials;
+    private final EtcdCalls calls;
+    private final EtcdAuthToken credentials;
     private final ChannelFactory channels;
 
-    GrpcEtcdCluster(Calls calls, Credentials credentials, ChannelFactory channels) {
+    GrpcEtcdCluster(EtcdCalls calls, EtcdAuthToken credentials, ChannelFactory channels) {
         this.calls = calls;
         this.credentials = credentials;
         this.channels = channels;
     }
 
     /// A member's answer, with the header by which it is judged.
-    private record Headed<T>(Header header, T value) {}
+    private record ResponseWithHeader<T>(Header header, T value) {}
 
     @Override
-    public Reply<Members> members(Duration timeout) {
+    public EtcdResult<Members> members(Duration timeout) {
         return upToDate(
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.getDefaultInstance(),
@@ -64,7 +64,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Members> addLearner(String peerUrl, Duration timeout) {
+    public EtcdResult<Members> addLearner(String peerUrl, Duration timeout) {
         return upToDate(
                 ClusterGrpc.getMemberAddMethod(),
                 MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(true).build(),
@@ -75,7 +75,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Members> promote(long memberId, Duration timeout) {
+    public EtcdResult<Members> promote(long memberId, Duration timeout) {
         return upToDate(
                 ClusterGrpc.getMemberPromoteMethod(),
                 MemberPromoteRequest.newBuilder().setID(memberId).build(),
@@ -86,7 +86,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Members> remove(long memberId, Duration timeout) {
+    public EtcdResult<Members> remove(long memberId, Duration timeout) {
         return upToDate(
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(memberId).build(),
@@ -97,7 +97,8 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Members> changePeerUrls(long memberId, List<String> peerUrls, Duration timeout) {
+    public EtcdResult<Members> changePeerUrls(
+            long memberId, List<String> peerUrls, Duration timeout) {
         return upToDate(
                 ClusterGrpc.getMemberUpdateMethod(),
                 MemberUpdateRequest.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build(),
@@ -122,7 +123,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<List<Alarm>> alarms(Duration timeout) {
+    public EtcdResult<List<Alarm>> alarms(Duration timeout) {
         return upToDate(
                 MaintenanceGrpc.getAlarmMethod(),
                 AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build(),
@@ -133,7 +134,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<List<Alarm>> disarm(Alarm alarm, Duration timeout) {
+    public EtcdResult<List<Alarm>> disarm(Alarm alarm, Duration timeout) {
         return upToDate(
                 MaintenanceGrpc.getAlarmMethod(),
                 AlarmRequest.newBuilder()
@@ -156,7 +157,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Boolean> compact(long revision, Duration timeout) {
+    public EtcdResult<Boolean> compact(long revision, Duration timeout) {
         return upToDate(
                 KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
@@ -167,13 +168,13 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Status> status(String clientUrl, Duration timeout) {
+    public EtcdResult<EtcdMemberStatus> status(String clientUrl, Duration timeout) {
         return oneMember(
                 clientUrl,
                 MaintenanceGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
                 r ->
-                        new Status(
+                        new EtcdMemberStatus(
                                 r.getHeader().getClusterId(),
                                 r.getHeader().getMemberId(),
                                 r.getLeader(),
@@ -188,7 +189,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
     }
 
     @Override
-    public Reply<Boolean> defragment(String clientUrl, Duration timeout) {
+    public EtcdResult<Boolean> defragment(String clientUrl, Duration timeout) {
         return oneMember(
                 clientUrl,
                 MaintenanceGrpc.getDefragmentMethod(),
@@ -199,7 +200,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
 
     @Override
     @SuppressWarnings("NullAway") // Void has no other value.
-    public Reply<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout) {
+    public EtcdResult<Void> moveLeader(String leaderClientUrl, long toMemberId, Duration timeout) {
         return oneMember(
                 leaderClientUrl,
                 MaintenanceGrpc.getMoveLeaderMethod(),
@@ -208,38 +209,43 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
                 timeout);
     }
 
-    private <Q, R, T> Reply<T> upToDate(
+    private <Q, R, T> EtcdResult<T> upToDate(
             MethodDescriptor<Q, R> method,
             Q request,
             Function<R, ResponseHeader> header,
             Function<R, T> value,
             Repetition repetition,
             Duration timeout) {
-        return reply(
-                calls.askUpToDate(
-                        new Call<Q, R, Headed<T>>(
+        return result(
+                calls.callCurrent(
+                        new EtcdCall<Q, R, ResponseWithHeader<T>>(
                                 method,
                                 request,
-                                r -> new Headed<>(Wire.header(header.apply(r)), value.apply(r)),
-                                Headed::header,
+                                r ->
+                                        new ResponseWithHeader<>(
+                                                EtcdMessages.header(header.apply(r)),
+                                                value.apply(r)),
+                                ResponseWithHeader::header,
                                 repetition),
                         timeout));
     }
 
     /// That nobody could be asked has changed nothing, but is no refusal of etcd's.
-    private static <T> Reply<T> reply(KvReply<Headed<T>> reply) {
-        return switch (reply) {
-            case KvReply.Answered<Headed<T>>(Headed<T> answer) -> new Reply.Done<>(answer.value());
-            case KvReply.NotApplied<Headed<T>>(var cause, String reason) ->
-                    cause == KvReply.Cause.REJECTED
-                            ? new Reply.Refused<>(reason)
-                            : new Reply.Unknown<>(reason);
-            case KvReply.Unknown<Headed<T>>(String reason) -> new Reply.Unknown<>(reason);
+    private static <T> EtcdResult<T> result(KvResult<ResponseWithHeader<T>> response) {
+        return switch (response) {
+            case KvResult.Answered<ResponseWithHeader<T>>(ResponseWithHeader<T> answer) ->
+                    new EtcdResult.Done<>(answer.value());
+            case KvResult.NotApplied<ResponseWithHeader<T>>(var cause, String reason) ->
+                    cause == KvResult.NotAppliedCause.REJECTED
+                            ? new EtcdResult.Refused<>(reason)
+                            : new EtcdResult.Unknown<>(reason);
+            case KvResult.Unknown<ResponseWithHeader<T>>(String reason) ->
+                    new EtcdResult.Unknown<>(reason);
         };
     }
 
     /// Asks one member over a connection of its own, which ends with the call.
-    private <Q, R, T> Reply<T> oneMember(
+    private <Q, R, T> EtcdResult<T> oneMember(
             String clientUrl,
             MethodDescriptor<Q, R> method,
             Q request,
@@ -247,7 +253,7 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
             Duration timeout) {
         ClientUrl url = ClientUrl.parse(clientUrl);
         if (url == null || url.protocol() != channels.protocol()) {
-            return new Reply.Refused<>(
+            return new EtcdResult.Refused<>(
                     clientUrl + " is no " + channels.protocol() + " address of an etcd");
         }
         long end = System.nanoTime() + timeout.toNanos();
@@ -255,22 +261,23 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
         try {
             var unknown = credentials.ensure(member, timeout);
             if (unknown != null) {
-                return new Reply.Unknown<>(member + ": " + unknown.reason());
+                return new EtcdResult.Unknown<>(member + ": " + unknown.reason());
             }
             Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
             // A member without a leader still says what it knows of itself.
-            return switch (Attempt.call(
+            return switch (CallAttempt.call(
                     member.channel(), method, request, credentials.token(), left)) {
-                case Attempt.Answered<R>(R response) -> new Reply.Done<>(value.apply(response));
-                case Attempt.Failed<R>(var failure, _, String reason) ->
+                case CallAttempt.Answered<R>(R response) ->
+                        new EtcdResult.Done<>(value.apply(response));
+                case CallAttempt.Failed<R>(var failure, _, String reason) ->
                         switch (failure) {
-                            case REJECTED, LEARNER -> new Reply.Refused<>(reason);
+                            case REJECTED, LEARNER -> new EtcdResult.Refused<>(reason);
                             case TOKEN_REFUSED -> {
                                 credentials.drop();
-                                yield new Reply.Unknown<>(member + ": " + reason);
+                                yield new EtcdResult.Unknown<>(member + ": " + reason);
                             }
                             case TIMED_OUT, UNAVAILABLE, NO_LEADER, LEASE_NOT_FOUND ->
-                                    new Reply.Unknown<>(member + ": " + reason);
+                                    new EtcdResult.Unknown<>(member + ": " + reason);
                         };
             };
         } finally {

@@ -12,70 +12,73 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.time.Duration;
 
 /// etcd's primitives over gRPC.
 final class GrpcEtcdKv implements EtcdKv {
 
-    private final Calls calls;
+    private final EtcdCalls calls;
 
-    GrpcEtcdKv(Calls calls) {
+    GrpcEtcdKv(EtcdCalls calls) {
         this.calls = calls;
     }
 
     @Override
-    public KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
-        return calls.ask(
-                new Calls.Call<RangeRequest, RangeResponse, RangeAnswer>(
+    public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
+        return calls.call(
+                new EtcdCalls.EtcdCall<RangeRequest, RangeResponse, RangeResult>(
                         KVGrpc.getRangeMethod(),
-                        Wire.range(range),
+                        EtcdMessages.range(range),
                         r ->
-                                new RangeAnswer(
-                                        Wire.header(r.getHeader()), Wire.keyValues(r.getKvsList())),
-                        RangeAnswer::header,
-                        Calls.Repetition.HARMLESS),
+                                new RangeResult(
+                                        EtcdMessages.header(r.getHeader()),
+                                        EtcdMessages.keyValues(r.getKvsList())),
+                        RangeResult::header,
+                        EtcdCalls.Repetition.HARMLESS),
                 timeout);
     }
 
     @Override
-    public KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
-        return calls.ask(
-                new Calls.Call<TxnRequest, TxnResponse, TxnAnswer>(
+    public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
+        return calls.call(
+                new EtcdCalls.EtcdCall<TxnRequest, TxnResponse, TxnResult>(
                         KVGrpc.getTxnMethod(),
-                        Wire.txn(txn),
+                        EtcdMessages.txn(txn),
                         r ->
-                                new TxnAnswer(
-                                        Wire.header(r.getHeader()),
+                                new TxnResult(
+                                        EtcdMessages.header(r.getHeader()),
                                         r.getSucceeded(),
-                                        Wire.responses(r)),
-                        TxnAnswer::header,
-                        Calls.Repetition.FORBIDDEN),
+                                        EtcdMessages.responses(r)),
+                        TxnResult::header,
+                        EtcdCalls.Repetition.FORBIDDEN),
                 timeout);
     }
 
     @Override
-    public KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
-        return calls.ask(
-                new Calls.Call<LeaseGrantRequest, LeaseGrantResponse, GrantAnswer>(
+    public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
+        return calls.call(
+                new EtcdCalls.EtcdCall<LeaseGrantRequest, LeaseGrantResponse, GrantResult>(
                         LeaseGrpc.getLeaseGrantMethod(),
                         LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(),
-                        r -> new GrantAnswer(Wire.header(r.getHeader()), r.getID(), r.getTTL()),
-                        GrantAnswer::header,
-                        Calls.Repetition.HARMLESS),
+                        r ->
+                                new GrantResult(
+                                        EtcdMessages.header(r.getHeader()), r.getID(), r.getTTL()),
+                        GrantResult::header,
+                        EtcdCalls.Repetition.HARMLESS),
                 timeout);
     }
 
     @Override
-    public KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout) {
-        return calls.ask(
-                new Calls.Call<LeaseKeepAliveRequest, LeaseKeepAliveResponse, KeepAliveAnswer>(
+    public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+        return calls.call(
+                new EtcdCalls.EtcdCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRenewal>(
                         LeaseGrpc.getLeaseKeepAliveMethod(),
                         LeaseKeepAliveRequest.newBuilder().setID(leaseId).build(),
-                        r -> new KeepAliveAnswer(Wire.header(r.getHeader()), r.getTTL()),
-                        KeepAliveAnswer::header,
-                        Calls.Repetition.HARMLESS),
+                        r -> new LeaseRenewal(EtcdMessages.header(r.getHeader()), r.getTTL()),
+                        LeaseRenewal::header,
+                        EtcdCalls.Repetition.HARMLESS),
                 timeout);
     }
 }

@@ -2,8 +2,8 @@ package io.tamada.dcs.grpc;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.dcs.DnsRecords;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdSettings.Protocol;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import javax.naming.NameNotFoundException;
@@ -20,15 +20,15 @@ final class ServiceRecords {
     /// `_etcd-server` name ports that only members of etcd speak to.
     private static final List<Service> SERVICES =
             List.of(
-                    new Service("_etcd-client-ssl", Protocol.HTTPS),
-                    new Service("_etcd-client", Protocol.HTTP),
-                    new Service("_etcd-ssl", Protocol.HTTPS),
-                    new Service("_etcd", Protocol.HTTP));
+                    new Service("_etcd-client-ssl", EtcdProtocol.HTTPS),
+                    new Service("_etcd-client", EtcdProtocol.HTTP),
+                    new Service("_etcd-ssl", EtcdProtocol.HTTPS),
+                    new Service("_etcd", EtcdProtocol.HTTP));
 
-    private record Service(String name, Protocol protocol) {}
+    private record Service(String name, EtcdProtocol protocol) {}
 
     /// @param endpoints at least one.
-    record Found(Protocol protocol, List<HostPort> endpoints) {}
+    record ResolvedEndpoints(EtcdProtocol protocol, List<HostPort> endpoints) {}
 
     private final @Nullable String resolver;
 
@@ -39,16 +39,16 @@ final class ServiceRecords {
 
     /// @param secureOnly whether endpoints without TLS do not count: DNS is no proof of anything.
     /// @throws NamingException in words for the log, also when there are no records.
-    Found lookUp(String domain, @Nullable String suffix, boolean secureOnly)
+    ResolvedEndpoints lookUp(String domain, @Nullable String suffix, boolean secureOnly)
             throws NamingException {
         for (Service service : SERVICES) {
-            if (secureOnly && service.protocol() != Protocol.HTTPS) {
+            if (secureOnly && service.protocol() != EtcdProtocol.HTTPS) {
                 continue;
             }
             String name = service.name() + (suffix == null ? "" : "-" + suffix) + "._tcp." + domain;
             List<HostPort> endpoints = endpoints(name);
             if (!endpoints.isEmpty()) {
-                return new Found(service.protocol(), endpoints);
+                return new ResolvedEndpoints(service.protocol(), endpoints);
             }
         }
         throw new NameNotFoundException(
@@ -62,7 +62,7 @@ final class ServiceRecords {
             String[] fields = record.split(" ", -1);
             if (fields.length == FIELDS && !fields[3].equals(".")) {
                 String target = fields[3].replaceAll("\\.$", "") + ":" + fields[2];
-                HostPort endpoint = HostPort.parse(target, EtcdSettings.USUAL_PORT);
+                HostPort endpoint = HostPort.parse(target, EtcdClientSettings.DEFAULT_PORT);
                 if (endpoint != null) {
                     endpoints.add(endpoint);
                 }

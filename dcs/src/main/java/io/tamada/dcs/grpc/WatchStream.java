@@ -22,19 +22,19 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
     private final Bytes prefix;
     private final ChangeListener listener;
-    private final Runnable begun;
+    private final Runnable onStart;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile long lastHeardNanos = System.nanoTime();
     private volatile boolean confirmed;
     private volatile boolean closed;
-    private volatile Attempt.Failure failure = Attempt.Failure.UNAVAILABLE;
+    private volatile CallAttempt.CallFailure failure = CallAttempt.CallFailure.UNAVAILABLE;
     private volatile String reason = "it ended without a word";
     private @Nullable ClientCall<WatchRequest, WatchResponse> call;
 
-    WatchStream(Bytes prefix, ChangeListener listener, Runnable begun) {
+    WatchStream(Bytes prefix, ChangeListener listener, Runnable onStart) {
         this.prefix = prefix;
         this.listener = listener;
-        this.begun = begun;
+        this.onStart = onStart;
     }
 
     void open(ManagedChannel channel, Metadata headers) {
@@ -47,14 +47,14 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
                 WatchRequest.newBuilder()
                         .setCreateRequest(
                                 WatchCreateRequest.newBuilder()
-                                        .setKey(Wire.string(prefix))
-                                        .setRangeEnd(Wire.endOf(prefix))
+                                        .setKey(EtcdMessages.string(prefix))
+                                        .setRangeEnd(EtcdMessages.endOf(prefix))
                                         .setPrevKv(true))
                         .build());
     }
 
     /// A stopped etcd keeps its connections but answers nothing; this is how it is found out.
-    void askForProgress() {
+    void requestProgress() {
         if (call != null) {
             call.sendMessage(
                     WatchRequest.newBuilder()
@@ -67,7 +67,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         return ended.await(duration.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    Duration silence() {
+    Duration idleTime() {
         return Duration.ofNanos(System.nanoTime() - lastHeardNanos);
     }
 
@@ -75,7 +75,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         return confirmed;
     }
 
-    Attempt.Failure failure() {
+    CallAttempt.CallFailure failure() {
         return failure;
     }
 
@@ -98,7 +98,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
         if (response.getCanceled()) {
             end(
-                    Attempt.Failure.REJECTED,
+                    CallAttempt.CallFailure.REJECTED,
                     response.getCompactRevision() > 0
                             ? "compacted at " + response.getCompactRevision()
                             : "canceled by etcd: " + response.getCancelReason());
@@ -106,35 +106,36 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         }
         if (response.getCreated()) {
             confirmed = true;
-            begun.run();
+            onStart.run();
         }
-        tellChanges(response);
+        notifyChanges(response);
         if (call != null) {
             call.request(1);
         }
     }
 
-    private void tellChanges(WatchResponse response) {
+    private void notifyChanges(WatchResponse response) {
         for (Event event : response.getEventsList()) {
-            Bytes before = event.hasPrevKv() ? Wire.bytes(event.getPrevKv().getValue()) : null;
+            Bytes before =
+                    event.hasPrevKv() ? EtcdMessages.bytes(event.getPrevKv().getValue()) : null;
             Bytes after =
                     event.getType() == Event.EventType.DELETE
                             ? null
-                            : Wire.bytes(event.getKv().getValue());
-            listener.changed(Wire.bytes(event.getKv().getKey()), before, after);
+                            : EtcdMessages.bytes(event.getKv().getValue());
+            listener.changed(EtcdMessages.bytes(event.getKv().getKey()), before, after);
         }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
         if (status.isOk()) {
-            end(Attempt.Failure.UNAVAILABLE, "it ended without a word");
+            end(CallAttempt.CallFailure.UNAVAILABLE, "it ended without a word");
         } else {
-            end(Refusals.kindOf(status), Refusals.describe(status));
+            end(EtcdErrors.kindOf(status), EtcdErrors.describe(status));
         }
     }
 
-    private void end(Attempt.Failure how, String why) {
+    private void end(CallAttempt.CallFailure how, String why) {
         if (ended.getCount() > 0) {
             failure = how;
             reason = why;

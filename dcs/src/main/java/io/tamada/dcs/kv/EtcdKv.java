@@ -11,16 +11,16 @@ import java.util.List;
 public interface EtcdKv {
 
     /// Reads linearizably: the answer is not older than the call.
-    KvReply<RangeAnswer> range(KeyRange range, Duration timeout);
+    KvResult<RangeResult> range(KeyRange range, Duration timeout);
 
     /// Runs a transaction: `then` when all compares hold, `otherwise` when one does not.
-    KvReply<TxnAnswer> txn(Txn txn, Duration timeout);
+    KvResult<TxnResult> txn(Txn txn, Duration timeout);
 
     /// Makes a lease; etcd chooses its id.
-    KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout);
+    KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout);
 
     /// Renews a lease once, by one request that is never sent again after this call returned.
-    KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout);
+    KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout);
 
     /// What every answer of etcd carries.
     ///
@@ -35,21 +35,21 @@ public interface EtcdKv {
     record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long leaseId) {}
 
     /// @param kvs in the order of their keys.
-    record RangeAnswer(Header header, List<KeyValue> kvs) {
-        public RangeAnswer {
+    record RangeResult(Header header, List<KeyValue> kvs) {
+        public RangeResult {
             kvs = List.copyOf(kvs);
         }
     }
 
     /// @param responses one for each operation of the branch that ran, in order.
-    record TxnAnswer(Header header, boolean succeeded, List<Txn.Response> responses) {
-        public TxnAnswer {
+    record TxnResult(Header header, boolean succeeded, List<Txn.Response> responses) {
+        public TxnResult {
             responses = List.copyOf(responses);
         }
     }
 
-    record GrantAnswer(Header header, long leaseId, long ttlSeconds) {}
+    record GrantResult(Header header, long leaseId, long ttlSeconds) {}
 
     /// @param ttlSeconds zero or less when the lease does not exist (any more).
-    record KeepAliveAnswer(Header header, long ttlSeconds) {}
+    record LeaseRenewal(Header header, long ttlSeconds) {}
 }

@@ -30,7 +30,7 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) {
     public sealed interface Op {
 
         /// @param leaseId zero for no lease. An unknown lease fails the whole transaction with
-        ///     {@link KvReply.Cause#LEASE_NOT_FOUND}.
+        ///     {@link KvResult.NotAppliedCause#LEASE_NOT_FOUND}.
         record Put(Bytes key, Bytes value, long leaseId) implements Op {}
 
         record Delete(Bytes key) implements Op {}

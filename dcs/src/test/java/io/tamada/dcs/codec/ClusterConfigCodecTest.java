@@ -98,7 +98,7 @@ final class ClusterConfigCodecTest {
         ClusterConfig config =
                 ClusterConfigCodec.decode(
                         Bytes.utf8("{\"postgresql\":{\"parameters\":{\"" + name + "\":1}}}"),
-                        sentence -> {});
+                        message -> {});
         assertThat(Objects.requireNonNull(config).postgres().parameters()).containsKey(name);
     }
 
@@ -139,10 +139,12 @@ final class ClusterConfigCodecTest {
         assertThat(config.pause()).isTrue();
         assertThat(config.failsafeMode()).isTrue();
         assertThat(config.synchronous())
-                .isEqualTo(new ClusterConfig.Synchronous(SynchronousMode.QUORUM, true, 2, 1 << 20));
+                .isEqualTo(
+                        new ClusterConfig.SyncSettings(SynchronousMode.QUORUM, true, 2, 1 << 20));
         assertThat(config.standbyCluster()).isFalse();
         assertThat(config.rejoin())
-                .isEqualTo(new ClusterConfig.Rejoin(false, 1L << 30, Duration.ofMinutes(10)));
+                .isEqualTo(
+                        new ClusterConfig.RejoinSettings(false, 1L << 30, Duration.ofMinutes(10)));
         assertThat(config.postgres().usePgRewind()).isTrue();
         assertThat(config.postgres().useSlots()).isFalse();
         assertThat(config.postgres().removeDataDirectoryOnRewindFailure()).isTrue();

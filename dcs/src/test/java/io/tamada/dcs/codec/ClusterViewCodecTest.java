@@ -51,7 +51,7 @@ final class ClusterViewCodecTest {
     @Test
     void theOptionsOfARequestAreReadBackAndUnreadableOnesOverrideNothing() {
         var options =
-                new FailoverRequest.Options(
+                new FailoverRequest.FailoverOptions(
                         new StopOptions(Duration.ofSeconds(90), true), true, new Timeline(4));
         put("failover", RequestCodec.encode("a", "b", null, options).text());
         assertThat(view().failover()).extracting(FailoverRequest::options).isEqualTo(options);
@@ -61,8 +61,10 @@ final class ClusterViewCodecTest {
                 "{\"member\":\"b\",\"tamada\":{\"wait_ms\":-1,\"former_primary_off_on_timeline\":true}}");
         assertThat(view().failover())
                 .extracting(FailoverRequest::options)
-                .isEqualTo(FailoverRequest.Options.NONE);
-        assertThat(RequestCodec.encode(null, "b", null, FailoverRequest.Options.NONE).text())
+                .isEqualTo(FailoverRequest.FailoverOptions.NONE);
+        assertThat(
+                        RequestCodec.encode(null, "b", null, FailoverRequest.FailoverOptions.NONE)
+                                .text())
                 .isEqualTo("{\"member\":\"b\"}");
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
-import io.tamada.core.cluster.ConfigChange.Setting;
+import io.tamada.core.cluster.ConfigChange.ChangedSetting;
 import io.tamada.dcs.kv.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ class ConfigHistoryTest {
                     "PATCH /config",
                     Instant.parse("2026-03-01T12:00:00Z").toEpochMilli());
 
-    private static List<Setting> change(String before, String after) {
+    private static List<ChangedSetting> change(String before, String after) {
         return ConfigHistory.from(before).with(null, after, ALICE).changes().getLast().settings();
     }
 
@@ -40,21 +40,21 @@ class ConfigHistoryTest {
         assertThat(change.how()).isEqualTo("PATCH /config");
         assertThat(change.settings())
                 .containsExactly(
-                        new Setting("pause", null, "true"),
-                        new Setting("postgresql.parameters.jit", "\"on\"", null),
-                        new Setting("ttl", "30", "20"));
+                        new ChangedSetting("pause", null, "true"),
+                        new ChangedSetting("postgresql.parameters.jit", "\"on\"", null),
+                        new ChangedSetting("ttl", "30", "20"));
     }
 
     @Test
     void whatComesAndGoesAsAWholeIsOneSettingWhereItIsEmptyOrNoObject() {
         assertThat(change("{}", "{\"slots\":{}}"))
-                .containsExactly(new Setting("slots", null, "{}"));
+                .containsExactly(new ChangedSetting("slots", null, "{}"));
         assertThat(change("{\"slots\":{\"a\":null}}", "{\"slots\":{}}"))
-                .containsExactly(new Setting("slots.a", "null", null));
+                .containsExactly(new ChangedSetting("slots.a", "null", null));
         assertThat(change("{\"a\":{\"b\":1}}", "{\"a\":5}"))
-                .containsExactly(new Setting("a", "{\"b\":1}", "5"));
+                .containsExactly(new ChangedSetting("a", "{\"b\":1}", "5"));
         assertThat(change("{}", "{\"a\":{\"b\":[1,2]}}"))
-                .containsExactly(new Setting("a.b", null, "[1,2]"));
+                .containsExactly(new ChangedSetting("a.b", null, "[1,2]"));
     }
 
     @Test
@@ -129,7 +129,7 @@ class ConfigHistoryTest {
         }
         assertThat(history.changes()).hasSize(ConfigHistory.KEPT);
         assertThat(history.changes().getLast().settings())
-                .containsExactly(new Setting("ttl", "53", "54"));
+                .containsExactly(new ChangedSetting("ttl", "53", "54"));
 
         StringBuilder many = new StringBuilder("{\"long\":\"" + "x".repeat(20_000) + '"');
         for (int i = 0; i < 30; i++) {
@@ -137,13 +137,13 @@ class ConfigHistoryTest {
         }
         ConfigHistory large = ConfigHistory.from("{}").with(null, many + "}", ALICE);
         assertThat(large.changes().getLast().settings())
-                .hasSize(ConfigHistory.MOST_SETTINGS + 1)
-                .contains(new Setting("and 11 more", null, null));
+                .hasSize(ConfigHistory.MAX_SETTINGS + 1)
+                .contains(new ChangedSetting("and 11 more", null, null));
         assertThat(large.encode().length()).isLessThan(2_000);
         assertThat(large.last()).isNull();
         assertThat(large.with(null, "{}", ALICE).changes().getLast().settings())
                 .as("of a configuration that was too long to be kept")
-                .containsExactly(new Setting("", null, null));
+                .containsExactly(new ChangedSetting("", null, null));
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.tamada.dcs.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ConfigChange.Setting;
+import io.tamada.core.cluster.ConfigChange.ChangedSetting;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +28,7 @@ class ExportFilterTest {
                     """)
     void anEventNamesASensitiveSettingWithoutItsValue(
             String path, @Nullable String from, @Nullable String to, String expected) {
-        String reason = ExportFilter.change(new Setting(path, from, to));
+        String reason = ExportFilter.change(new ChangedSetting(path, from, to));
         assertThat(reason).isEqualTo(path + " " + expected);
         assertThat(ExportFilter.text(reason)).isEqualTo(reason);
     }

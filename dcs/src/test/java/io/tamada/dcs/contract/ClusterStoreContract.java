@@ -18,10 +18,10 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.port.ClusterStore;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.ReadResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
@@ -33,10 +33,10 @@ import io.tamada.dcs.contract.FaultyKv.Fault;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +95,7 @@ public abstract class ClusterStoreContract {
 
     @Test
     void anEmptyPrefixIsAnEmptyView() {
-        ReadOutcome.View seen = read(a);
+        ReadResult.View seen = read(a);
         assertThat(seen.holdsLeaderKey()).isFalse();
         assertThat(seen.holdsInitialization()).isFalse();
         ClusterView view = seen.view();
@@ -123,35 +123,37 @@ public abstract class ClusterStoreContract {
     @Test
     void whoHasLedIsWrittenByTheLeaderAloneAndReadByAll() {
         PatroniControlStore beside = new PatroniControlStore(etcd(), "service", scope);
-        assertThat(terms(beside)).isEqualTo(new PatroniControlStore.Terms(List.of(), 0));
+        assertThat(terms(beside)).isEqualTo(new PatroniControlStore.StoredTerms(List.of(), 0));
         keepSession(a, TTL);
         acquire(a);
         long epoch = Objects.requireNonNull(view(a).leader()).createRevision();
-        LeaderTerm.Turn began = new LeaderTerm.Turn("2026-01-02T03:04:05.000Z", "E710", "s", "b");
+        LeaderTerm.Transition began =
+                new LeaderTerm.Transition("2026-01-02T03:04:05.000Z", "E710", "s", "b");
         LeaderTerm term = new LeaderTerm(new MemberName("a"), epoch, 3, began, null);
 
         assertThat(beside.writeLeaderTerms(List.of(term), 0, epoch + 1, IN_TIME))
                 .as("of another leader key")
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         done(beside.writeLeaderTerms(List.of(term), 0, epoch, IN_TIME));
         assertThat(beside.writeLeaderTerms(List.of(term), 0, epoch, IN_TIME))
                 .as("over what others have written")
-                .isInstanceOf(WriteOutcome.Refused.class);
-        PatroniControlStore.Terms read = terms(beside);
+                .isInstanceOf(WriteResult.Refused.class);
+        PatroniControlStore.StoredTerms read = terms(beside);
         assertThat(read.all()).containsExactly(term);
 
         done(a.releaseLeadership(IN_TIME));
         assertThat(beside.writeLeaderTerms(List.of(term), read.revision(), epoch, IN_TIME))
                 .as("of a leader that leads no more")
-                .isInstanceOf(WriteOutcome.Refused.class);
-        LeaderTerm ended = term.withEnded(new LeaderTerm.Turn("later", "R540", "gave up", ""));
+                .isInstanceOf(WriteResult.Refused.class);
+        LeaderTerm ended =
+                term.withEnded(new LeaderTerm.Transition("later", "R540", "gave up", ""));
         done(beside.writeLeaderTerms(List.of(ended), read.revision(), 0, IN_TIME));
         assertThat(terms(beside).all()).containsExactly(ended);
         assertThat(view(b).leader()).isNull();
         assertThat(raw("tamada/leaders").orElseThrow().leaseId()).isZero();
     }
 
-    private static PatroniControlStore.Terms terms(PatroniControlStore store) {
+    private static PatroniControlStore.StoredTerms terms(PatroniControlStore store) {
         return Objects.requireNonNull(store.leaderTerms(IN_TIME));
     }
 
@@ -165,7 +167,7 @@ public abstract class ClusterStoreContract {
         done(beside.replaceConfig("{\"ttl\":20}", revision, alice, IN_TIME));
         assertThat(beside.replaceConfig("{\"ttl\":25}", revision, alice, IN_TIME))
                 .as("over what has changed meanwhile")
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         assertThat(changes(beside))
                 .containsExactly("alice@ops1 ttl null 30", "alice@ops1 ttl 30 20");
         assertThat(raw("config").orElseThrow().value().text()).isEqualTo("{\"ttl\":20}");
@@ -202,7 +204,7 @@ public abstract class ClusterStoreContract {
         return Objects.requireNonNull(store.configHistory(IN_TIME)).changes().stream()
                 .map(
                         change -> {
-                            ConfigChange.Setting only = change.settings().getFirst();
+                            ConfigChange.ChangedSetting only = change.settings().getFirst();
                             return "%s %s %s %s"
                                     .formatted(change.by(), only.path(), only.from(), only.to());
                         })
@@ -259,10 +261,10 @@ public abstract class ClusterStoreContract {
     void onlyOneWinsTheLeaderKey() {
         ClusterView seen = view(a);
         Monotonic before = clock().now();
-        AcquireOutcome won = a.acquireLeadership(seen, TTL, IN_TIME);
+        AcquireResult won = a.acquireLeadership(seen, TTL, IN_TIME);
         assertThat(won)
                 .isInstanceOfSatisfying(
-                        AcquireOutcome.Acquired.class,
+                        AcquireResult.Acquired.class,
                         acquired -> {
                             assertThat(acquired.ttl()).isEqualTo(TTL);
                             assertThat(acquired.sentAt().isAtOrAfter(before)).isTrue();
@@ -270,7 +272,7 @@ public abstract class ClusterStoreContract {
                                     .isFalse();
                         });
         assertThat(b.acquireLeadership(seen, TTL, IN_TIME))
-                .isEqualTo(new AcquireOutcome.Refused("the leader is a"));
+                .isEqualTo(new AcquireResult.Refused("the leader is a"));
         assertThat(read(a).holdsLeaderKey()).isTrue();
         assertThat(read(b).holdsLeaderKey()).isFalse();
         assertThat(leader(b).name()).isEqualTo(new MemberName("a"));
@@ -283,7 +285,7 @@ public abstract class ClusterStoreContract {
         done(b.writeHistory(HISTORY, IN_TIME));
         done(b.releaseLeadership(IN_TIME));
         assertThat(a.acquireLeadership(stale, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
         acquire(a);
     }
 
@@ -292,21 +294,21 @@ public abstract class ClusterStoreContract {
         ClusterView stale = view(a);
         tamper(put("initialize", SYSTEM.value()));
         assertThat(a.acquireLeadership(stale, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
         ClusterView seen = view(a);
         tamper(put("initialize", "7450000000000000002"));
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
     }
 
     @Test
     void aRenewalIsProvenAndCountsFromItsSending() {
         acquire(a);
         Monotonic before = clock().now();
-        RenewOutcome renewed = a.renewLeadership(TTL, IN_TIME);
+        RenewResult renewed = a.renewLeadership(TTL, IN_TIME);
         assertThat(renewed)
                 .isInstanceOfSatisfying(
-                        RenewOutcome.Renewed.class,
+                        RenewResult.Renewed.class,
                         proof -> {
                             assertThat(proof.sentAt().isAtOrAfter(before)).isTrue();
                             assertThat(proof.ttl()).isEqualTo(TTL);
@@ -323,8 +325,8 @@ public abstract class ClusterStoreContract {
 
     @Test
     void renewingKeepsTheLeaseBeyondItsTtl() {
-        AcquireOutcome won = a.acquireLeadership(view(a), SHORT_TTL, IN_TIME);
-        assertThat(won).isInstanceOf(AcquireOutcome.Acquired.class);
+        AcquireResult won = a.acquireLeadership(view(a), SHORT_TTL, IN_TIME);
+        assertThat(won).isInstanceOf(AcquireResult.Acquired.class);
         for (int i = 0; i < 4; i++) {
             pass(Duration.ofSeconds(1));
             renewed(a, SHORT_TTL);
@@ -335,12 +337,12 @@ public abstract class ClusterStoreContract {
     @Test
     void aLeaseThatRanOutIsLeadershipLost() {
         assertThat(a.acquireLeadership(view(a), SHORT_TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Acquired.class);
+                .isInstanceOf(AcquireResult.Acquired.class);
         pass(SHORT_TTL.plusMillis(1500));
         assertThat(view(b).leader()).isNull();
-        assertThat(a.renewLeadership(SHORT_TTL, IN_TIME)).isInstanceOf(RenewOutcome.Lost.class);
+        assertThat(a.renewLeadership(SHORT_TTL, IN_TIME)).isInstanceOf(RenewResult.Lost.class);
         assertThat(a.writeStatus(ClusterStatus.EMPTY, IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         acquire(a);
     }
 
@@ -348,7 +350,7 @@ public abstract class ClusterStoreContract {
     void aKeepaliveOfAnotherTermProvesNothing() {
         acquire(a);
         aKv.shiftTermOfKeepAlives(-1);
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Unknown.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Unknown.class);
         aKv.shiftTermOfKeepAlives(0);
         renewed(a, TTL);
     }
@@ -358,7 +360,7 @@ public abstract class ClusterStoreContract {
         keepSession(a, TTL);
         aKv.shiftTermOfKeepAlives(-1);
         assertThat(a.acquireLeadership(view(a), TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         aKv.shiftTermOfKeepAlives(0);
         assertThat(read(a).holdsLeaderKey()).isTrue();
         renewed(a, TTL);
@@ -369,8 +371,8 @@ public abstract class ClusterStoreContract {
         acquire(a);
         tamper(put("leader", "b"));
         assertThat(a.renewLeadership(TTL, IN_TIME))
-                .isEqualTo(new RenewOutcome.Lost("the leader is b"));
-        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+                .isEqualTo(new RenewResult.Lost("the leader is b"));
+        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         assertThat(leader(a).name()).isEqualTo(new MemberName("b"));
     }
 
@@ -378,7 +380,7 @@ public abstract class ClusterStoreContract {
     void aLeaderKeyThatVanishesDuringTheRenewalIsLost() {
         acquire(a);
         aKv.beforeNextRange(() -> tamper(new Txn.Op.Delete(key("leader"))));
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Lost.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Lost.class);
         assertThat(read(a).holdsLeaderKey()).isFalse();
     }
 
@@ -388,9 +390,9 @@ public abstract class ClusterStoreContract {
         tamper(new Txn.Op.Delete(key("leader")));
         tamper(put("leader", "a"));
         assertThat(read(a).holdsLeaderKey()).isFalse();
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Lost.class);
-        assertThat(a.writeHistory(HISTORY, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
-        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Lost.class);
+        assertThat(a.writeHistory(HISTORY, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
+        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         assertThat(raw("leader")).isPresent();
     }
 
@@ -410,11 +412,11 @@ public abstract class ClusterStoreContract {
     void aMoveWithoutAnswerIsFoundOutByTheNextRenewal() {
         acquire(a);
         aKv.nextTxn(Fault.LOSE_ANSWER);
-        assertThat(a.renewLeadership(OTHER_TTL, IN_TIME)).isInstanceOf(RenewOutcome.Unknown.class);
+        assertThat(a.renewLeadership(OTHER_TTL, IN_TIME)).isInstanceOf(RenewResult.Unknown.class);
         renewed(a, OTHER_TTL);
         acquireIsRefused(b);
         aKv.nextTxn(Fault.LOSE_REQUEST);
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Unknown.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Unknown.class);
         renewed(a, TTL);
         assertThat(read(a).holdsLeaderKey()).isTrue();
     }
@@ -424,10 +426,10 @@ public abstract class ClusterStoreContract {
         acquire(a);
         for (Fault fault : List.of(Fault.LOSE_ANSWER, Fault.LOSE_REQUEST)) {
             aKv.nextKeepAlive(fault);
-            assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Unknown.class);
+            assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Unknown.class);
         }
         aKv.nextRange(Fault.LOSE_ANSWER);
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Unknown.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Unknown.class);
         renewed(a, TTL);
     }
 
@@ -436,7 +438,7 @@ public abstract class ClusterStoreContract {
         ClusterView seen = view(a);
         aKv.nextTxn(Fault.LOSE_ANSWER);
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         assertThat(read(a).holdsLeaderKey()).isTrue();
         renewed(a, TTL);
         done(a.writeHistory(HISTORY, IN_TIME));
@@ -446,7 +448,7 @@ public abstract class ClusterStoreContract {
     void aClaimedTimelineIsSeenByTheNextLeaderAndOnlyALeaderClaimsOne() {
         assertThat(view(a).claimedTimeline()).isNull();
         assertThat(a.claimTimeline(new Timeline(2), IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         acquire(a);
         done(a.claimTimeline(new Timeline(2), IN_TIME));
         assertThat(view(b).claimedTimeline()).isEqualTo(new Timeline(2));
@@ -454,7 +456,7 @@ public abstract class ClusterStoreContract {
         assertThat(view(b).claimedTimeline()).isEqualTo(new Timeline(2));
         acquire(b);
         assertThat(a.claimTimeline(new Timeline(3), IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
     }
 
     @Test
@@ -462,7 +464,7 @@ public abstract class ClusterStoreContract {
         ClusterView seen = view(a);
         aKv.nextTxn(Fault.LOSE_REQUEST);
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         assertThat(read(a).holdsLeaderKey()).isFalse();
         acquire(b);
     }
@@ -472,9 +474,9 @@ public abstract class ClusterStoreContract {
         ClusterView seen = view(a);
         aKv.nextTxn(Fault.LOSE_ANSWER);
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         renewed(a, TTL);
     }
 
@@ -483,19 +485,19 @@ public abstract class ClusterStoreContract {
         acquire(a);
         done(a.releaseLeadership(IN_TIME));
         acquire(b);
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Lost.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Lost.class);
     }
 
     @Test
     void aReleaseWithoutAnswerCanBeRepeated() {
         acquire(a);
         aKv.nextTxn(Fault.LOSE_REQUEST);
-        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
+        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
         done(a.releaseLeadership(IN_TIME));
         acquire(a);
         aKv.nextTxn(Fault.LOSE_ANSWER);
-        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
-        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
+        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         assertThat(view(a).leader()).isNull();
     }
 
@@ -503,7 +505,7 @@ public abstract class ClusterStoreContract {
     void aReleaseThatArrivesLateDoesNotEndALeadershipThatWasRenewedSince() {
         acquire(a);
         aKv.nextTxn(Fault.DELAY_REQUEST);
-        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
+        assertThat(a.releaseLeadership(IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
         assertThat(read(a).holdsLeaderKey()).isTrue();
         renewed(a, TTL);
         assertThat(aKv.deliverLateTxn()).isFalse();
@@ -514,7 +516,7 @@ public abstract class ClusterStoreContract {
     void aMoveThatArrivesLateDoesNotPutTheKeyOnAForgottenLease() {
         acquire(a);
         aKv.nextTxn(Fault.DELAY_REQUEST);
-        assertThat(a.renewLeadership(OTHER_TTL, IN_TIME)).isInstanceOf(RenewOutcome.Unknown.class);
+        assertThat(a.renewLeadership(OTHER_TTL, IN_TIME)).isInstanceOf(RenewResult.Unknown.class);
         renewed(a, OTHER_TTL);
         LeaderKey renewed = leader(b);
         assertThat(aKv.deliverLateTxn()).isFalse();
@@ -526,7 +528,7 @@ public abstract class ClusterStoreContract {
         ClusterView seen = view(a);
         aKv.nextTxn(Fault.DELAY_REQUEST);
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         assertThat(read(a).holdsLeaderKey()).isFalse();
         assertThat(aKv.deliverLateTxn()).isTrue();
         assertThat(read(a).holdsLeaderKey()).isTrue();
@@ -538,7 +540,7 @@ public abstract class ClusterStoreContract {
         ClusterView seen = view(a);
         aKv.nextTxn(Fault.DELAY_REQUEST);
         assertThat(a.acquireLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Unknown.class);
+                .isInstanceOf(AcquireResult.Unknown.class);
         acquire(b);
         done(b.writeHistory(HISTORY, IN_TIME));
         done(b.releaseLeadership(IN_TIME));
@@ -550,12 +552,12 @@ public abstract class ClusterStoreContract {
         acquire(a);
         ClusterStore next = store(etcd(), "a");
         assertThat(read(next).holdsLeaderKey()).isFalse();
-        assertThat(next.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Lost.class);
+        assertThat(next.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Lost.class);
         assertThat(next.adoptLeadership(view(next), TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Acquired.class);
+                .isInstanceOf(AcquireResult.Acquired.class);
         assertThat(read(next).holdsLeaderKey()).isTrue();
         renewed(next, TTL);
-        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewOutcome.Lost.class);
+        assertThat(a.renewLeadership(TTL, IN_TIME)).isInstanceOf(RenewResult.Lost.class);
     }
 
     @Test
@@ -565,9 +567,8 @@ public abstract class ClusterStoreContract {
         ClusterView seen = view(next);
         renewed(a, OTHER_TTL);
         assertThat(next.adoptLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
-        assertThat(b.adoptLeadership(seen, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
+        assertThat(b.adoptLeadership(seen, TTL, IN_TIME)).isInstanceOf(AcquireResult.Refused.class);
         renewed(a, OTHER_TTL);
     }
 
@@ -578,8 +579,8 @@ public abstract class ClusterStoreContract {
                         new Lsn(50_331_984),
                         new TreeMap<>(Map.of("b", new Lsn(50_331_648))),
                         List.of("b"));
-        assertThat(b.writeStatus(status, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
-        assertThat(b.writeHistory(HISTORY, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.writeStatus(status, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
+        assertThat(b.writeHistory(HISTORY, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         acquire(a);
         done(a.writeStatus(status, IN_TIME));
         done(a.writeHistory(HISTORY, IN_TIME));
@@ -592,7 +593,7 @@ public abstract class ClusterStoreContract {
     @Test
     void onlyTheLeaderWritesTheSynchronousState() {
         SyncState state = new SyncState("a", List.of("b"), 0);
-        assertThat(b.writeSync(state, 0, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.writeSync(state, 0, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         acquire(a);
         done(a.writeSync(state, 0, IN_TIME));
         assertThat(view(b).sync()).isEqualTo(state);
@@ -612,7 +613,7 @@ public abstract class ClusterStoreContract {
         SyncState first = SyncState.leaderOnly(new MemberName("a"));
         done(a.writeSync(first, 0, IN_TIME));
         SyncState second = new SyncState("a", List.of("b"), 0);
-        assertThat(a.writeSync(second, 0, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.writeSync(second, 0, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         assertThat(view(a).sync()).isEqualTo(first);
         done(a.writeSync(second, view(a).syncRevision(), IN_TIME));
         assertThat(view(a).sync()).isEqualTo(second);
@@ -626,7 +627,7 @@ public abstract class ClusterStoreContract {
         long seen = view(a).syncRevision();
         aKv.nextTxn(Fault.DELAY_REQUEST);
         assertThat(a.writeSync(new SyncState("a", List.of("b"), 0), seen, IN_TIME))
-                .isInstanceOf(WriteOutcome.Unknown.class);
+                .isInstanceOf(WriteResult.Unknown.class);
         done(a.writeSync(state, view(a).syncRevision(), IN_TIME));
         assertThat(aKv.deliverLateTxn()).isFalse();
         assertThat(view(a).sync()).isEqualTo(state);
@@ -638,8 +639,7 @@ public abstract class ClusterStoreContract {
         done(a.writeSync(SyncState.leaderOnly(new MemberName("a")), 0, IN_TIME));
         long seen = view(a).syncRevision();
         SyncState nothing = new SyncState(null, List.of(), 0);
-        assertThat(a.writeSync(nothing, seen - 1, IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.writeSync(nothing, seen - 1, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         done(a.writeSync(nothing, seen, IN_TIME));
         assertThat(raw("sync")).isEmpty();
         assertThat(view(a).syncRevision()).isZero();
@@ -652,9 +652,9 @@ public abstract class ClusterStoreContract {
         done(a.writeSync(SyncState.leaderOnly(new MemberName("a")), 0, IN_TIME));
         done(a.releaseLeadership(IN_TIME));
         assertThat(b.acquireLeadership(before, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
         assertThat(b.acquireLeadership(view(b), TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Acquired.class);
+                .isInstanceOf(AcquireResult.Acquired.class);
     }
 
     @Test
@@ -667,7 +667,7 @@ public abstract class ClusterStoreContract {
         assertThat(view(a).sync()).isEqualTo(before.sync());
         done(a.releaseLeadership(IN_TIME));
         assertThat(b.acquireLeadership(before, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
         acquire(b);
     }
 
@@ -675,10 +675,10 @@ public abstract class ClusterStoreContract {
     void onlyTheLeaderTakesARequestBackAndOnlyAsItWasSeen() {
         tamper(put("failover", "{\"leader\":\"a\",\"member\":\"b\"}"));
         long seen = Objects.requireNonNull(view(a).failover()).revision();
-        assertThat(a.clearFailover(seen, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.clearFailover(seen, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         acquire(a);
         tamper(put("failover", "{\"leader\":\"a\",\"member\":\"c\"}"));
-        assertThat(a.clearFailover(seen, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.clearFailover(seen, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         done(a.clearFailover(Objects.requireNonNull(view(a).failover()).revision(), IN_TIME));
         assertThat(view(b).failover()).isNull();
         assertThat(raw("failover").orElseThrow().value().text()).isEqualTo("{}");
@@ -687,13 +687,13 @@ public abstract class ClusterStoreContract {
     @Test
     void onlyTheLeaderNamesWhoseConsentItNeedsAndOnlyOverWhatItHasSeen() {
         TreeMap<String, String> urls = new TreeMap<>(Map.of("a", "http://a:8008/patroni"));
-        assertThat(b.writeFailsafe(urls, 0, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.writeFailsafe(urls, 0, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         acquire(a);
         done(a.writeFailsafe(urls, 0, IN_TIME));
         assertThat(raw("failsafe").orElseThrow().value().text())
                 .isEqualTo("{\"a\":\"http://a:8008/patroni\"}");
         assertThat(view(b).failsafe().urls()).isEqualTo(urls);
-        assertThat(a.writeFailsafe(urls, 0, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.writeFailsafe(urls, 0, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         done(a.writeFailsafe(new TreeMap<>(), view(a).failsafe().revision(), IN_TIME));
         assertThat(view(b).failsafe().isEmpty()).isTrue();
     }
@@ -703,7 +703,7 @@ public abstract class ClusterStoreContract {
         TreeMap<String, String> one = new TreeMap<>(Map.of("a", "http://a:8008/patroni"));
         acquire(a);
         aKv.nextTxn(Fault.DELAY_REQUEST);
-        assertThat(a.writeFailsafe(one, 0, IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
+        assertThat(a.writeFailsafe(one, 0, IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
         done(a.writeFailsafe(new TreeMap<>(), 0, IN_TIME));
         assertThat(aKv.deliverLateTxn()).isFalse();
     }
@@ -715,7 +715,7 @@ public abstract class ClusterStoreContract {
         done(b.writeFailsafe(new TreeMap<>(), 0, IN_TIME));
         done(b.releaseLeadership(IN_TIME));
         assertThat(a.acquireLeadership(stale, TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
         acquire(a);
     }
 
@@ -735,12 +735,12 @@ public abstract class ClusterStoreContract {
         keepSession(a, TTL);
         keepSession(b, TTL);
         done(a.claimInitialization(IN_TIME));
-        assertThat(b.claimInitialization(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.claimInitialization(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         assertThat(read(a).holdsInitialization()).isTrue();
         assertThat(read(b).holdsInitialization()).isFalse();
         assertThat(view(b).initialization()).isInstanceOf(Initialization.InProgress.class);
         assertThat(b.completeInitialization(SYSTEM, IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         done(a.completeInitialization(SYSTEM, IN_TIME));
         assertThat(view(b).initialization()).isEqualTo(new Initialization.Done(SYSTEM));
         assertThat(raw("initialize").orElseThrow().leaseId()).isZero();
@@ -750,11 +750,11 @@ public abstract class ClusterStoreContract {
     void aClaimWithoutAnswerIsFoundOutByReading() {
         keepSession(a, TTL);
         aKv.nextTxn(Fault.LOSE_ANSWER);
-        assertThat(a.claimInitialization(IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
+        assertThat(a.claimInitialization(IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
         assertThat(read(a).holdsInitialization()).isTrue();
         aKv.nextTxn(Fault.LOSE_ANSWER);
         assertThat(a.completeInitialization(SYSTEM, IN_TIME))
-                .isInstanceOf(WriteOutcome.Unknown.class);
+                .isInstanceOf(WriteResult.Unknown.class);
         done(a.completeInitialization(SYSTEM, IN_TIME));
     }
 
@@ -777,8 +777,8 @@ public abstract class ClusterStoreContract {
         keepSession(b, TTL);
         done(b.claimInitialization(IN_TIME));
         assertThat(a.completeInitialization(SYSTEM, IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
-        assertThat(a.abandonInitialization(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
+        assertThat(a.abandonInitialization(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         assertThat(read(b).holdsInitialization()).isTrue();
     }
 
@@ -794,11 +794,11 @@ public abstract class ClusterStoreContract {
     @Test
     void aLeaderRepairsAMissingSystemIdentifier() {
         assertThat(a.completeInitialization(SYSTEM, IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         acquire(a);
         done(a.completeInitialization(SYSTEM, IN_TIME));
         assertThat(a.completeInitialization(SYSTEM, IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         assertThat(view(b).initialization()).isEqualTo(new Initialization.Done(SYSTEM));
     }
 
@@ -809,12 +809,12 @@ public abstract class ClusterStoreContract {
         done(a.claimRebuild(IN_TIME));
         done(a.claimRebuild(IN_TIME));
         assertThat(view(b).rebuilding()).isEqualTo(new MemberName("a"));
-        assertThat(b.claimRebuild(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
-        assertThat(b.releaseRebuild(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.claimRebuild(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
+        assertThat(b.releaseRebuild(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         done(a.releaseRebuild(IN_TIME));
         assertThat(view(b).rebuilding()).isNull();
         done(b.claimRebuild(IN_TIME));
-        assertThat(a.claimRebuild(IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(a.claimRebuild(IN_TIME)).isInstanceOf(WriteResult.Refused.class);
     }
 
     @Test
@@ -832,13 +832,13 @@ public abstract class ClusterStoreContract {
 
     @Test
     void theTurnToReplaceDataNeedsASession() {
-        assertThat(a.claimRebuild(IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
+        assertThat(a.claimRebuild(IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
     }
 
     @Test
     void theConfigurationIsCreatedOnce() {
         done(a.createConfig("{\"ttl\":20}", IN_TIME));
-        assertThat(b.createConfig("{}", IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.createConfig("{}", IN_TIME)).isInstanceOf(WriteResult.Refused.class);
         ClusterConfig config = Objects.requireNonNull(view(b).config());
         assertThat(config.ttl()).isEqualTo(Duration.ofSeconds(20));
         assertThat(config.json()).isEqualTo("{\"ttl\":20}");
@@ -850,17 +850,17 @@ public abstract class ClusterStoreContract {
         done(a.createConfig(paused, IN_TIME));
         PauseNote seen = Objects.requireNonNull(view(b).config()).pauseNote();
         assertThat(a.endPause(new PauseNote(null, "2026-08-01T05:00:00Z"), IN_TIME))
-                .isInstanceOf(WriteOutcome.Refused.class);
+                .isInstanceOf(WriteResult.Refused.class);
         done(a.endPause(seen, IN_TIME));
         assertThat(Objects.requireNonNull(view(b).config()).json()).isEqualTo("{}");
-        assertThat(b.endPause(seen, IN_TIME)).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(b.endPause(seen, IN_TIME)).isInstanceOf(WriteResult.Refused.class);
     }
 
     @Test
     void nothingIsPublishedWithoutASession() {
         assertThat(a.publishMember(member("a", MemberRole.REPLICA), IN_TIME))
-                .isInstanceOf(WriteOutcome.Unknown.class);
-        assertThat(a.claimInitialization(IN_TIME)).isInstanceOf(WriteOutcome.Unknown.class);
+                .isInstanceOf(WriteResult.Unknown.class);
+        assertThat(a.claimInitialization(IN_TIME)).isInstanceOf(WriteResult.Unknown.class);
         assertThat(view(a).members()).isEmpty();
     }
 
@@ -877,18 +877,18 @@ public abstract class ClusterStoreContract {
                 .build();
     }
 
-    private static void done(WriteOutcome outcome) {
-        assertThat(outcome).isEqualTo(new WriteOutcome.Done());
+    private static void done(WriteResult result) {
+        assertThat(result).isEqualTo(new WriteResult.Done());
     }
 
     private static void keepSession(ClusterStore store, Duration ttl) {
         done(store.keepSession(ttl, IN_TIME));
     }
 
-    private static ReadOutcome.View read(ClusterStore store) {
-        ReadOutcome outcome = store.read(IN_TIME);
-        assertThat(outcome).isInstanceOf(ReadOutcome.View.class);
-        return (ReadOutcome.View) outcome;
+    private static ReadResult.View read(ClusterStore store) {
+        ReadResult result = store.read(IN_TIME);
+        assertThat(result).isInstanceOf(ReadResult.View.class);
+        return (ReadResult.View) result;
     }
 
     private static ClusterView view(ClusterStore store) {
@@ -901,16 +901,16 @@ public abstract class ClusterStoreContract {
 
     private static void acquire(ClusterStore store) {
         assertThat(store.acquireLeadership(view(store), TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Acquired.class);
+                .isInstanceOf(AcquireResult.Acquired.class);
     }
 
     private static void acquireIsRefused(ClusterStore store) {
         assertThat(store.acquireLeadership(view(store), TTL, IN_TIME))
-                .isInstanceOf(AcquireOutcome.Refused.class);
+                .isInstanceOf(AcquireResult.Refused.class);
     }
 
     private static void renewed(ClusterStore store, Duration ttl) {
-        assertThat(store.renewLeadership(ttl, IN_TIME)).isInstanceOf(RenewOutcome.Renewed.class);
+        assertThat(store.renewLeadership(ttl, IN_TIME)).isInstanceOf(RenewResult.Renewed.class);
     }
 
     private Bytes key(String name) {
@@ -922,15 +922,16 @@ public abstract class ClusterStoreContract {
     }
 
     private void tamper(Txn.Op op) {
-        KvReply<TxnAnswer> reply = etcd().txn(new Txn(List.of(), List.of(op), List.of()), IN_TIME);
-        assertThat(reply).isInstanceOf(KvReply.Answered.class);
+        KvResult<TxnResult> response =
+                etcd().txn(new Txn(List.of(), List.of(op), List.of()), IN_TIME);
+        assertThat(response).isInstanceOf(KvResult.Answered.class);
     }
 
     private Optional<KeyValue> raw(String name) {
         return switch (etcd().range(new KeyRange.Key(key(name)), IN_TIME)) {
-            case KvReply.Answered<RangeAnswer>(RangeAnswer answer) ->
+            case KvResult.Answered<RangeResult>(RangeResult answer) ->
                     answer.kvs().stream().findFirst();
-            case KvReply<RangeAnswer> failed -> throw new AssertionError(failed.toString());
+            case KvResult<RangeResult> failed -> throw new AssertionError(failed.toString());
         };
     }
 }

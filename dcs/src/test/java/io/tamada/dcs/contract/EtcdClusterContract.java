@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -51,7 +51,7 @@ public abstract class EtcdClusterContract {
             assertThat(added.clientUrls()).isEmpty();
             assertThat(etcd().promote(added.id(), TIMEOUT))
                     .as("before it has started")
-                    .isInstanceOf(Reply.Refused.class);
+                    .isInstanceOf(EtcdResult.Refused.class);
             newcomer.start(members());
             Members promoted = done(() -> etcd().promote(added.id(), TIMEOUT));
             assertThat(promoted.members()).hasSize(4).noneMatch(EtcdMember::learner);
@@ -68,7 +68,7 @@ public abstract class EtcdClusterContract {
                 Newcomer elsewhere = newcomer()) {
             EtcdMember added = added(newcomer);
             assertThat(etcd().addLearner(newcomer.peerUrl(), TIMEOUT))
-                    .isInstanceOf(Reply.Refused.class);
+                    .isInstanceOf(EtcdResult.Refused.class);
             done(() -> etcd().changePeerUrls(added.id(), List.of(elsewhere.peerUrl()), TIMEOUT));
             assertThat(members())
                     .filteredOn(member -> member.id() == added.id())
@@ -83,7 +83,9 @@ public abstract class EtcdClusterContract {
 
     @Test
     void whoIsNoMemberCannotBeRemoved() {
-        until(() -> etcd().remove(NOBODY, TIMEOUT), reply -> reply instanceof Reply.Refused);
+        until(
+                () -> etcd().remove(NOBODY, TIMEOUT),
+                response -> response instanceof EtcdResult.Refused);
         assertThat(members()).hasSize(3);
     }
 
@@ -94,16 +96,16 @@ public abstract class EtcdClusterContract {
                 members().stream().filter(m -> m.id() != leader.id()).findFirst().orElseThrow();
         assertThat(etcd().moveLeader(url(other), leader.id(), TIMEOUT))
                 .as("asked of a follower")
-                .isInstanceOf(Reply.Refused.class);
+                .isInstanceOf(EtcdResult.Refused.class);
         assertThat(etcd().moveLeader(url(leader), other.id(), TIMEOUT))
-                .isInstanceOf(Reply.Done.class);
+                .isInstanceOf(EtcdResult.Done.class);
         assertThat(leader().id()).isEqualTo(other.id());
     }
 
     @Test
     void aMemberSaysOfItselfWhoItIs() {
         for (EtcdMember member : members()) {
-            Status status = done(() -> etcd().status(url(member), TIMEOUT));
+            EtcdMemberStatus status = done(() -> etcd().status(url(member), TIMEOUT));
             assertThat(status.memberId()).isEqualTo(member.id());
             assertThat(status.clusterId()).isNotZero();
             assertThat(status.version()).startsWith("3.");
@@ -118,8 +120,9 @@ public abstract class EtcdClusterContract {
         withoutMajority(
                 () -> {
                     Duration timeout = Duration.ofSeconds(3);
-                    assertThat(etcd().members(timeout)).isInstanceOf(Reply.Unknown.class);
-                    assertThat(etcd().remove(NOBODY, timeout)).isNotInstanceOf(Reply.Done.class);
+                    assertThat(etcd().members(timeout)).isInstanceOf(EtcdResult.Unknown.class);
+                    assertThat(etcd().remove(NOBODY, timeout))
+                            .isNotInstanceOf(EtcdResult.Done.class);
                 });
         assertThat(members()).hasSize(3);
     }
@@ -139,13 +142,19 @@ public abstract class EtcdClusterContract {
 
     private EtcdMember leader() {
         List<EtcdMember> members = members();
-        Reply<Status> status =
+        EtcdResult<EtcdMemberStatus> status =
                 until(
                         () -> etcd().status(url(members.getFirst()), TIMEOUT),
-                        reply ->
-                                reply instanceof Reply.Done<Status>(Status said)
-                                        && said.leaderId() != 0);
-        long leader = status instanceof Reply.Done<Status>(Status said) ? said.leaderId() : 0;
+                        response ->
+                                response
+                                                instanceof
+                                                EtcdResult.Done<EtcdMemberStatus>(
+                                                        EtcdMemberStatus reported)
+                                        && reported.leaderId() != 0);
+        long leader =
+                status instanceof EtcdResult.Done<EtcdMemberStatus>(EtcdMemberStatus reported)
+                        ? reported.leaderId()
+                        : 0;
         return members.stream().filter(member -> member.id() == leader).findFirst().orElseThrow();
     }
 
@@ -155,18 +164,20 @@ public abstract class EtcdClusterContract {
 
     /// Asks again: a member that was not heard of for five seconds makes etcd refuse every change,
     /// and a learner takes its time.
-    private <T> Reply<T> until(Supplier<Reply<T>> call, Predicate<Reply<T>> isWanted) {
-        Reply<T> reply = call.get();
-        for (int i = 0; i < TRIES && !isWanted.test(reply); i++) {
+    private <T> EtcdResult<T> until(
+            Supplier<EtcdResult<T>> call, Predicate<EtcdResult<T>> isWanted) {
+        EtcdResult<T> response = call.get();
+        for (int i = 0; i < TRIES && !isWanted.test(response); i++) {
             pass(Duration.ofMillis(500));
-            reply = call.get();
+            response = call.get();
         }
-        assertThat(isWanted.test(reply)).as("in the end: %s", reply).isTrue();
-        return reply;
+        assertThat(isWanted.test(response)).as("in the end: %s", response).isTrue();
+        return response;
     }
 
-    private <T> T done(Supplier<Reply<T>> call) {
-        if (until(call, reply -> reply instanceof Reply.Done) instanceof Reply.Done<T>(T value)) {
+    private <T> T done(Supplier<EtcdResult<T>> call) {
+        if (until(call, response -> response instanceof EtcdResult.Done)
+                instanceof EtcdResult.Done<T>(T value)) {
             return value;
         }
         throw new AssertionError("it was done a moment ago");

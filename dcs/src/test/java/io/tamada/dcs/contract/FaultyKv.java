@@ -2,7 +2,7 @@ package io.tamada.dcs.contract;
 
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.time.Duration;
 import java.util.Objects;
@@ -65,7 +65,7 @@ public final class FaultyKv implements EtcdKv {
         Txn txn = Objects.requireNonNull(late);
         late = null;
         return kv.txn(txn, Duration.ofSeconds(5))
-                        instanceof KvReply.Answered<TxnAnswer>(TxnAnswer answer)
+                        instanceof KvResult.Answered<TxnResult>(TxnResult answer)
                 && answer.succeeded();
     }
 
@@ -78,53 +78,53 @@ public final class FaultyKv implements EtcdKv {
     }
 
     @Override
-    public KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
+    public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
         ranges++;
         Runnable event = beforeNextRange;
         beforeNextRange = () -> {};
         event.run();
         Fault fault = nextRange;
         nextRange = Fault.NONE;
-        return fault == Fault.NONE ? kv.range(range, timeout) : new KvReply.Unknown<>("lost");
+        return fault == Fault.NONE ? kv.range(range, timeout) : new KvResult.Unknown<>("lost");
     }
 
     @Override
-    public KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+    public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
         txns++;
         Fault fault = nextTxn;
         nextTxn = Fault.NONE;
         if (fault == Fault.LOSE_REQUEST) {
-            return new KvReply.Unknown<>("request lost");
+            return new KvResult.Unknown<>("request lost");
         }
         if (fault == Fault.DELAY_REQUEST) {
             late = txn;
-            return new KvReply.Unknown<>("request late");
+            return new KvResult.Unknown<>("request late");
         }
-        KvReply<TxnAnswer> reply = kv.txn(txn, timeout);
-        return fault == Fault.LOSE_ANSWER ? new KvReply.Unknown<>("answer lost") : reply;
+        KvResult<TxnResult> response = kv.txn(txn, timeout);
+        return fault == Fault.LOSE_ANSWER ? new KvResult.Unknown<>("answer lost") : response;
     }
 
     @Override
-    public KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+    public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
         return kv.leaseGrant(ttlSeconds, timeout);
     }
 
     @Override
-    public KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+    public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
         Fault fault = nextKeepAlive;
         nextKeepAlive = Fault.NONE;
         if (fault == Fault.LOSE_REQUEST) {
-            return new KvReply.Unknown<>("request lost");
+            return new KvResult.Unknown<>("request lost");
         }
-        KvReply<KeepAliveAnswer> reply = kv.leaseKeepAliveOnce(leaseId, timeout);
+        KvResult<LeaseRenewal> response = kv.leaseKeepAliveOnce(leaseId, timeout);
         if (fault == Fault.LOSE_ANSWER) {
-            return new KvReply.Unknown<>("answer lost");
+            return new KvResult.Unknown<>("answer lost");
         }
         if (keepAliveTermShift != 0
-                && reply instanceof KvReply.Answered<KeepAliveAnswer>(KeepAliveAnswer answer)) {
+                && response instanceof KvResult.Answered<LeaseRenewal>(LeaseRenewal answer)) {
             Header header = answer.header();
-            return new KvReply.Answered<>(
-                    new KeepAliveAnswer(
+            return new KvResult.Answered<>(
+                    new LeaseRenewal(
                             new Header(
                                     header.clusterId(),
                                     header.memberId(),
@@ -132,6 +132,6 @@ public final class FaultyKv implements EtcdKv {
                                     header.raftTerm() + keepAliveTermShift),
                             answer.ttlSeconds()));
         }
-        return reply;
+        return response;
     }
 }

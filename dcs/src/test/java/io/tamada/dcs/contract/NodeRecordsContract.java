@@ -9,7 +9,7 @@ import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.port.ControlStore;
-import io.tamada.core.port.EtcdCluster.Reply;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.NodeRecords;
 import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.EtcdDepartures;
@@ -17,9 +17,9 @@ import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.time.Duration;
 import java.util.List;
@@ -136,38 +136,38 @@ public abstract class NodeRecordsContract {
 
     private ClusterView view() {
         var sight = new PatroniControlStore(etcd(), "service", scope).read(IN_TIME);
-        return ((ControlStore.Sight.Seen) sight).view();
+        return ((ControlStore.ClusterReadResult.Seen) sight).view();
     }
 
     @Test
     void oneNodeHasTheTurnAndKeepsItAsLongAsItAsks() {
-        assertThat(value(ofA.holdTurn(A, TTL, IN_TIME))).isTrue();
+        assertThat(value(ofA.holdLock(A, TTL, IN_TIME))).isTrue();
         for (int i = 0; i < 3; i++) {
             pass(Duration.ofSeconds(2));
-            assertThat(value(ofB.holdTurn(B, TTL, IN_TIME))).isFalse();
-            assertThat(value(ofA.holdTurn(A, TTL, IN_TIME))).isTrue();
+            assertThat(value(ofB.holdLock(B, TTL, IN_TIME))).isFalse();
+            assertThat(value(ofA.holdLock(A, TTL, IN_TIME))).isTrue();
         }
-        ofB.giveTurnBack(IN_TIME);
-        assertThat(value(ofB.holdTurn(B, TTL, IN_TIME))).as("it was not B's to give").isFalse();
-        ofA.giveTurnBack(IN_TIME);
-        assertThat(value(ofB.holdTurn(B, TTL, IN_TIME))).isTrue();
-        assertThat(value(ofA.holdTurn(A, TTL, IN_TIME))).isFalse();
+        ofB.releaseLock(IN_TIME);
+        assertThat(value(ofB.holdLock(B, TTL, IN_TIME))).as("it was not B's to give").isFalse();
+        ofA.releaseLock(IN_TIME);
+        assertThat(value(ofB.holdLock(B, TTL, IN_TIME))).isTrue();
+        assertThat(value(ofA.holdLock(A, TTL, IN_TIME))).isFalse();
     }
 
     @Test
     void theTurnOfASilentNodeEndsByItself() {
-        assertThat(value(ofA.holdTurn(A, TTL, IN_TIME))).isTrue();
+        assertThat(value(ofA.holdLock(A, TTL, IN_TIME))).isTrue();
         pass(TTL.plusSeconds(2));
-        assertThat(value(ofB.holdTurn(B, TTL, IN_TIME))).isTrue();
+        assertThat(value(ofB.holdLock(B, TTL, IN_TIME))).isTrue();
     }
 
     @Test
     void whoReadsTheClusterPassesOverAllOfThis() {
         value(ofA.write(record(A, "one", true), IN_TIME));
-        value(ofA.holdTurn(A, TTL, IN_TIME));
+        value(ofA.holdLock(A, TTL, IN_TIME));
         assertThat(new PatroniControlStore(etcd(), "service", scope).read(IN_TIME))
                 .isInstanceOfSatisfying(
-                        PatroniControlStore.Sight.Seen.class,
+                        PatroniControlStore.ClusterReadResult.Seen.class,
                         seen -> assertThat(seen.view().members()).isEmpty());
     }
 
@@ -186,21 +186,21 @@ public abstract class NodeRecordsContract {
         Txn.Op put =
                 new Txn.Op.Put(Bytes.utf8("/service/" + scope + "/" + name), Bytes.utf8(value), 0);
         assertThat(etcd().txn(new Txn(List.of(), List.of(put), List.of()), IN_TIME))
-                .isInstanceOf(KvReply.Answered.class);
+                .isInstanceOf(KvResult.Answered.class);
     }
 
     private List<String> keys() {
         String prefix = "/service/" + scope + "/";
         return etcd().range(new KeyRange.Prefix(Bytes.utf8(prefix)), IN_TIME)
-                        instanceof KvReply.Answered<RangeAnswer>(RangeAnswer answer)
+                        instanceof KvResult.Answered<RangeResult>(RangeResult answer)
                 ? answer.kvs().stream().map(k -> k.key().text().substring(prefix.length())).toList()
                 : List.of("no answer");
     }
 
-    private static <T> T value(Reply<T> reply) {
-        if (reply instanceof Reply.Done<T>(T value)) {
+    private static <T> T value(EtcdResult<T> response) {
+        if (response instanceof EtcdResult.Done<T>(T value)) {
             return value;
         }
-        throw new AssertionError(reply);
+        throw new AssertionError(response);
     }
 }

@@ -3,7 +3,7 @@ package io.tamada.dcs.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// One member of etcd in a process and a directory of its own, gone when closed.
 public final class EtcdServer implements AutoCloseable {
 
-    private static final Duration READY_WITHIN = Duration.ofSeconds(20);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
 
     private final String name;
     private final Path directory;
@@ -132,7 +132,7 @@ public final class EtcdServer implements AutoCloseable {
 
     /// Waits until the server listens and, in a cluster, has joined it.
     public void awaitReady() {
-        long end = System.nanoTime() + READY_WITHIN.toNanos();
+        long end = System.nanoTime() + READY_TIMEOUT.toNanos();
         while (System.nanoTime() < end) {
             try (Socket socket = new Socket()) {
                 socket.connect(
@@ -165,8 +165,8 @@ public final class EtcdServer implements AutoCloseable {
         return new HostPort("127.0.0.1", clientPort);
     }
 
-    public EtcdSettings settings() {
-        return EtcdSettings.plain(List.of(address()));
+    public EtcdClientSettings settings() {
+        return EtcdClientSettings.plain(List.of(address()));
     }
 
     /// Whether this server leads its cluster.

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdSettings.Protocol;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,15 +35,16 @@ final class AccessTest {
         try (EtcdServer server = withUsers();
                 EtcdConnection connection =
                         EtcdConnection.open(as(server.settings(), "tamada", "secret"))) {
-            assertThat(read(connection, "/service/x")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
             assertThat(read(connection, "/other"))
                     .isInstanceOfSatisfying(
-                            KvReply.NotApplied.class,
+                            KvResult.NotApplied.class,
                             refused ->
-                                    assertThat(refused.cause()).isEqualTo(KvReply.Cause.REJECTED));
+                                    assertThat(refused.cause())
+                                            .isEqualTo(KvResult.NotAppliedCause.REJECTED));
             server.kill();
             server.start();
-            assertThat(read(connection, "/service/x")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
         }
     }
 
@@ -53,13 +54,13 @@ final class AccessTest {
         try (EtcdServer server = withUsers();
                 EtcdConnection connection =
                         EtcdConnection.open(as(server.settings(), "tamada", "secret"))) {
-            assertThat(read(connection, "/service/x")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
             connection.identify(() -> as(server.settings(), "tamada", "next"));
-            assertThat(read(connection, "/service/x")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
             server.ctl("--user=root:top", "user", "delete", "tamada");
             server.ctl("--user=root:top", "user", "add", "tamada:next");
             server.ctl("--user=root:top", "user", "grant-role", "tamada", "ha");
-            assertThat(read(connection, "/service/x")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
         }
     }
 
@@ -82,7 +83,7 @@ final class AccessTest {
                         EtcdConnection.open(as(server.settings(), "tamada", "guess"))) {
             assertThat(read(connection, "/service/x"))
                     .isInstanceOfSatisfying(
-                            KvReply.NotApplied.class,
+                            KvResult.NotApplied.class,
                             refused ->
                                     assertThat(refused.reason())
                                             .contains("user tamada")
@@ -95,13 +96,13 @@ final class AccessTest {
         try (EtcdServer server = EtcdServer.started();
                 EtcdConnection connection =
                         EtcdConnection.open(as(server.settings(), "tamada", "secret"))) {
-            assertThat(read(connection, "/service/x")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/service/x")).isInstanceOf(KvResult.Answered.class);
         }
     }
 
     @Test
     void aPasswordIsNeverPrinted() {
-        EtcdSettings plain = EtcdSettings.plain(List.of(new HostPort("::1", 2379)));
+        EtcdClientSettings plain = EtcdClientSettings.plain(List.of(new HostPort("::1", 2379)));
         assertThat(as(plain, "tamada", "secret").toString())
                 .contains("tamada", "[::1]:2379")
                 .doesNotContain("secret");
@@ -121,12 +122,12 @@ final class AccessTest {
                         "--trusted-ca-file",
                         ours.file("ca.pem").toString())) {
             try (EtcdConnection connection = EtcdConnection.open(ours.settings(server))) {
-                assertThat(read(connection, "/k")).isInstanceOf(KvReply.Answered.class);
+                assertThat(read(connection, "/k")).isInstanceOf(KvResult.Answered.class);
             }
             try (EtcdConnection connection = EtcdConnection.open(others.settings(server))) {
                 assertThat(read(connection, "/k"))
                         .isInstanceOfSatisfying(
-                                KvReply.NotApplied.class,
+                                KvResult.NotApplied.class,
                                 refused ->
                                         assertThat(refused.reason())
                                                 .containsIgnoringCase("certificat"));
@@ -149,7 +150,7 @@ final class AccessTest {
                                 "--trusted-ca-file",
                                 ours.file("ca.pem").toString());
                 EtcdConnection connection = EtcdConnection.open(ours.settings(server))) {
-            assertThat(read(connection, "/k")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/k")).isInstanceOf(KvResult.Answered.class);
             server.kill();
             for (String file :
                     List.of(
@@ -162,7 +163,7 @@ final class AccessTest {
             }
             server.start();
             server.awaitReady();
-            assertThat(read(connection, "/k")).isInstanceOf(KvReply.Answered.class);
+            assertThat(read(connection, "/k")).isInstanceOf(KvResult.Answered.class);
         }
     }
 
@@ -231,10 +232,10 @@ final class AccessTest {
             return directory.resolve(name);
         }
 
-        EtcdSettings settings(EtcdServer server) {
-            return new EtcdSettings(
+        EtcdClientSettings settings(EtcdServer server) {
+            return new EtcdClientSettings(
                     List.of(server.address()),
-                    Protocol.HTTPS,
+                    EtcdProtocol.HTTPS,
                     null,
                     null,
                     file("ca.pem"),
@@ -255,15 +256,15 @@ final class AccessTest {
         return server;
     }
 
-    private static EtcdSettings as(EtcdSettings plain, String user, String password) {
-        return new EtcdSettings(
+    private static EtcdClientSettings as(EtcdClientSettings plain, String user, String password) {
+        return new EtcdClientSettings(
                 plain.endpoints(), plain.protocol(), user, password, null, null, null);
     }
 
-    private static EtcdSettings withAuthority(@Nullable Path cacert) {
-        return new EtcdSettings(
+    private static EtcdClientSettings withAuthority(@Nullable Path cacert) {
+        return new EtcdClientSettings(
                 List.of(new HostPort("localhost", 2379)),
-                Protocol.HTTPS,
+                EtcdProtocol.HTTPS,
                 null,
                 null,
                 cacert,
@@ -271,7 +272,7 @@ final class AccessTest {
                 null);
     }
 
-    private static KvReply<RangeAnswer> read(EtcdConnection connection, String key) {
+    private static KvResult<RangeResult> read(EtcdConnection connection, String key) {
         return connection.kv().range(new KeyRange.Key(Bytes.utf8(key)), TIMEOUT);
     }
 }

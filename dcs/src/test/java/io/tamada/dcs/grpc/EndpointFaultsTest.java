@@ -6,18 +6,18 @@ import io.grpc.Status;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.ClusterStore;
-import io.tamada.core.port.ClusterStore.AcquireOutcome;
-import io.tamada.core.port.ClusterStore.ReadOutcome;
-import io.tamada.core.port.ClusterStore.RenewOutcome;
+import io.tamada.core.port.ClusterStore.AcquireResult;
+import io.tamada.core.port.ClusterStore.ReadResult;
+import io.tamada.core.port.ClusterStore.RenewResult;
 import io.tamada.core.time.Monotonic;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.PatroniClusterStore;
 import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,13 +68,13 @@ final class EndpointFaultsTest {
                 addresses.add(server.address());
             }
         }
-        connection = EtcdConnection.open(EtcdSettings.plain(addresses));
+        connection = EtcdConnection.open(EtcdClientSettings.plain(addresses));
     }
 
     @Test
     void anEndpointThatIsStoppedCostsOneShortTimeout() {
         openPreferring(follower);
-        assertThat(read()).isInstanceOf(KvReply.Answered.class);
+        assertThat(read()).isInstanceOf(KvResult.Answered.class);
         follower.freeze();
         assertThat(elapsed(this::answered)).isBetween(NO_TIMEOUT, ONE_SHORT_TIMEOUT);
         for (int i = 0; i < 20; i++) {
@@ -86,32 +86,32 @@ final class EndpointFaultsTest {
     void aStoppedLeaderOfEtcdIsFollowedByAnElectionAndAProvenRenewal() {
         openPreferring(leader);
         ClusterStore store = store();
-        assertThat(acquire(store)).isInstanceOf(AcquireOutcome.Acquired.class);
+        assertThat(acquire(store)).isInstanceOf(AcquireResult.Acquired.class);
         leader.freeze();
-        assertThat(store.renewLeadership(TTL, TIMEOUT)).isInstanceOf(RenewOutcome.Renewed.class);
+        assertThat(store.renewLeadership(TTL, TIMEOUT)).isInstanceOf(RenewResult.Renewed.class);
         leader.thaw();
-        assertThat(store.renewLeadership(TTL, TIMEOUT)).isInstanceOf(RenewOutcome.Renewed.class);
+        assertThat(store.renewLeadership(TTL, TIMEOUT)).isInstanceOf(RenewResult.Renewed.class);
     }
 
     @Test
     void aTransactionOnAStoppedEndpointIsUnknownAndTheNextOneGoesElsewhere() {
         openPreferring(follower);
-        assertThat(read()).isInstanceOf(KvReply.Answered.class);
+        assertThat(read()).isInstanceOf(KvResult.Answered.class);
         follower.freeze();
-        assertThat(put("1")).isInstanceOf(KvReply.Unknown.class);
-        assertThat(put("2")).isInstanceOf(KvReply.Answered.class);
+        assertThat(put("1")).isInstanceOf(KvResult.Unknown.class);
+        assertThat(put("2")).isInstanceOf(KvResult.Answered.class);
     }
 
     @Test
     void aTransactionThatNeverFoundAConnectionGoesToTheNextEndpoint() {
         follower.freeze();
         openPreferring(follower);
-        assertThat(put("1")).isInstanceOf(KvReply.Answered.class);
+        assertThat(put("1")).isInstanceOf(KvResult.Answered.class);
         follower.thaw();
         follower.kill();
         connection.close();
         openPreferring(follower);
-        assertThat(put("2")).isInstanceOf(KvReply.Answered.class);
+        assertThat(put("2")).isInstanceOf(KvResult.Answered.class);
     }
 
     @Test
@@ -124,11 +124,11 @@ final class EndpointFaultsTest {
         }
         Duration timeout = Duration.ofSeconds(2);
         long begun = System.nanoTime();
-        ReadOutcome outcome = store().read(timeout);
+        ReadResult result = store().read(timeout);
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(timeout.plusMillis(300));
-        assertThat(outcome)
+        assertThat(result)
                 .isInstanceOfSatisfying(
-                        ReadOutcome.Unreachable.class,
+                        ReadResult.Unreachable.class,
                         unreachable -> {
                             for (EtcdServer server : servers) {
                                 assertThat(unreachable.reason())
@@ -147,11 +147,12 @@ final class EndpointFaultsTest {
                             status.withDescription("etcdserver: rpc not supported for learner"))) {
                 connection =
                         EtcdConnection.open(
-                                EtcdSettings.plain(List.of(learner.address(), leader.address())));
+                                EtcdClientSettings.plain(
+                                        List.of(learner.address(), leader.address())));
                 ClusterStore store = store();
-                assertThat(acquire(store)).isInstanceOf(AcquireOutcome.Acquired.class);
+                assertThat(acquire(store)).isInstanceOf(AcquireResult.Acquired.class);
                 assertThat(store.renewLeadership(TTL, TIMEOUT))
-                        .isInstanceOf(RenewOutcome.Renewed.class);
+                        .isInstanceOf(RenewResult.Renewed.class);
                 assertThat(store.releaseLeadership(TIMEOUT)).isNotNull();
                 connection.close();
             }
@@ -162,16 +163,16 @@ final class EndpointFaultsTest {
     void anEtcdThatComesBackIsUsedAtOnce() throws IOException {
         openPreferring(follower);
         ClusterStore store = store();
-        assertThat(acquire(store)).isInstanceOf(AcquireOutcome.Acquired.class);
+        assertThat(acquire(store)).isInstanceOf(AcquireResult.Acquired.class);
         for (EtcdServer server : servers) {
             server.kill();
         }
         assertThat(store.renewLeadership(TTL, Duration.ofMillis(500)))
-                .isInstanceOf(RenewOutcome.Unknown.class);
+                .isInstanceOf(RenewResult.Unknown.class);
         for (EtcdServer server : servers) {
             server.start();
         }
-        assertThat(store.renewLeadership(TTL, TIMEOUT)).isInstanceOf(RenewOutcome.Renewed.class);
+        assertThat(store.renewLeadership(TTL, TIMEOUT)).isInstanceOf(RenewResult.Renewed.class);
     }
 
     private ClusterStore store() {
@@ -183,21 +184,21 @@ final class EndpointFaultsTest {
                 new MemberName("a"));
     }
 
-    private static AcquireOutcome acquire(ClusterStore store) {
-        return store.read(TIMEOUT) instanceof ReadOutcome.View seen
+    private static AcquireResult acquire(ClusterStore store) {
+        return store.read(TIMEOUT) instanceof ReadResult.View seen
                 ? store.acquireLeadership(seen.view(), TTL, TIMEOUT)
-                : new AcquireOutcome.Unknown("not read");
+                : new AcquireResult.Unknown("not read");
     }
 
-    private KvReply<RangeAnswer> read() {
+    private KvResult<RangeResult> read() {
         return connection.kv().range(new KeyRange.Key(KEY), TIMEOUT);
     }
 
     private void answered() {
-        assertThat(read()).isInstanceOf(KvReply.Answered.class);
+        assertThat(read()).isInstanceOf(KvResult.Answered.class);
     }
 
-    private KvReply<TxnAnswer> put(String value) {
+    private KvResult<TxnResult> put(String value) {
         Txn.Op put = new Txn.Op.Put(KEY, Bytes.utf8(value), 0);
         return connection.kv().txn(new Txn(List.of(), List.of(put), List.of()), TIMEOUT);
     }

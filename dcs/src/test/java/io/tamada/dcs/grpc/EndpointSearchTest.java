@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.api.Member;
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdSettings.Protocol;
-import io.tamada.dcs.EtcdSettings.Search;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdClientSettings.EndpointDiscovery;
+import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class EndpointSearchTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
-    private static final long FOUND_WITHIN_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long FOUND_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     @Test
     void theOneEndpointThatIsNamedMayDie() throws InterruptedException {
@@ -50,7 +50,7 @@ final class EndpointSearchTest {
                 EtcdConnection etcd =
                         EtcdConnection.open(
                                 searching(List.of(), "example.org"),
-                                new EndpointNews(),
+                                new EndpointLog(),
                                 new ServiceRecords(names.url()))) {
             assertThat(answers(etcd)).isTrue();
         } finally {
@@ -64,12 +64,13 @@ final class EndpointSearchTest {
                 EtcdConnection etcd =
                         EtcdConnection.open(
                                 searching(List.of(), "example.org"),
-                                new EndpointNews(),
+                                new EndpointLog(),
                                 new ServiceRecords(names.url()))) {
             assertThat(etcd.kv().range(new KeyRange.Key(Bytes.utf8("/k")), Duration.ofSeconds(1)))
                     .isInstanceOfSatisfying(
-                            KvReply.NotApplied.class,
-                            reply -> assertThat(reply.reason()).contains("no endpoint is known"));
+                            KvResult.NotApplied.class,
+                            response ->
+                                    assertThat(response.reason()).contains("no endpoint is known"));
         }
     }
 
@@ -83,7 +84,7 @@ final class EndpointSearchTest {
                         member("https://[fd00::3]:2379").build(),
                         member("https://10.0.0.4:2379").setIsLearner(true).build(),
                         Member.getDefaultInstance());
-        assertThat(EndpointSearch.clientAddresses(members, Protocol.HTTPS))
+        assertThat(EndpointSearch.clientAddresses(members, EtcdProtocol.HTTPS))
                 .containsExactly(new HostPort("10.0.0.1", 2379), new HostPort("fd00::3", 2379));
     }
 
@@ -91,25 +92,25 @@ final class EndpointSearchTest {
         return Member.newBuilder().addClientURLs(url);
     }
 
-    private static EtcdSettings searching(List<HostPort> named, @Nullable String domain) {
-        return new EtcdSettings(
+    private static EtcdClientSettings searching(List<HostPort> named, @Nullable String domain) {
+        return new EtcdClientSettings(
                 named,
-                Protocol.HTTP,
+                EtcdProtocol.HTTP,
                 null,
                 null,
                 null,
                 null,
                 null,
-                new Search(domain, domain == null ? null : "blue", true));
+                new EndpointDiscovery(domain, domain == null ? null : "blue", true));
     }
 
     private static boolean answers(EtcdConnection etcd) {
         return etcd.kv().range(new KeyRange.Key(Bytes.utf8("/k")), TIMEOUT)
-                instanceof KvReply.Answered;
+                instanceof KvResult.Answered;
     }
 
     private static void awaitEndpoints(EtcdConnection etcd, int count) throws InterruptedException {
-        long end = System.nanoTime() + FOUND_WITHIN_NANOS;
+        long end = System.nanoTime() + FOUND_TIMEOUT_NANOS;
         while (etcd.endpointCount() < count && end - System.nanoTime() > 0) {
             Thread.sleep(100);
         }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdSettings.Protocol;
-import io.tamada.dcs.EtcdSettings.Search;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdClientSettings.EndpointDiscovery;
+import io.tamada.dcs.EtcdClientSettings.EtcdProtocol;
 import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class EtcdReplacedTest {
         try (EtcdConnection etcd = EtcdConnection.open(searching(old.address()))) {
             Semaphore woken = new Semaphore(0);
             etcd.watch(Bytes.utf8("/k"), (_, _, _) -> woken.release(), woken::release);
-            assertThat(put(etcd)).isInstanceOf(KvReply.Answered.class);
+            assertThat(put(etcd)).isInstanceOf(KvResult.Answered.class);
 
             EtcdCluster cluster = etcd.cluster();
             Members added = until(() -> cluster.addLearner(next.peerUrl(), TIMEOUT));
@@ -60,7 +60,11 @@ final class EtcdReplacedTest {
             until(() -> cluster.remove(leaving, TIMEOUT));
             old.kill();
             woken.drainPermits();
-            until(() -> put(etcd) instanceof KvReply.Answered ? new Reply.Done<>(true) : refused());
+            until(
+                    () ->
+                            put(etcd) instanceof KvResult.Answered
+                                    ? new EtcdResult.Done<>(true)
+                                    : refused());
             assertThat(woken.tryAcquire(20, TimeUnit.SECONDS)).as("the watch has moved").isTrue();
         } finally {
             old.close();
@@ -80,50 +84,54 @@ final class EtcdReplacedTest {
                 server.awaitReady();
                 until(
                         () ->
-                                put(etcd) instanceof KvReply.Answered
-                                        ? new Reply.Done<>(true)
+                                put(etcd) instanceof KvResult.Answered
+                                        ? new EtcdResult.Done<>(true)
                                         : refused());
             }
             server.kill();
             server.empty();
             server.start();
             server.awaitReady();
-            until(() -> put(etcd) instanceof KvReply.Answered ? new Reply.Done<>(true) : refused());
+            until(
+                    () ->
+                            put(etcd) instanceof KvResult.Answered
+                                    ? new EtcdResult.Done<>(true)
+                                    : refused());
         } finally {
             server.close();
         }
     }
 
-    private static Reply<Boolean> refused() {
-        return new Reply.Refused<>("not written");
+    private static EtcdResult<Boolean> refused() {
+        return new EtcdResult.Refused<>("not written");
     }
 
-    private static EtcdSettings searching(HostPort named) {
-        return new EtcdSettings(
+    private static EtcdClientSettings searching(HostPort named) {
+        return new EtcdClientSettings(
                 List.of(named),
-                Protocol.HTTP,
+                EtcdProtocol.HTTP,
                 null,
                 null,
                 null,
                 null,
                 null,
-                new Search(null, null, true));
+                new EndpointDiscovery(null, null, true));
     }
 
-    private static KvReply<?> put(EtcdConnection etcd) {
+    private static KvResult<?> put(EtcdConnection etcd) {
         Txn.Op put = new Txn.Op.Put(Bytes.utf8("/k"), Bytes.utf8("v"), 0);
         return etcd.kv().txn(new Txn(List.of(), List.of(put), List.of()), TIMEOUT);
     }
 
-    private static <T> T until(Supplier<Reply<T>> call) throws InterruptedException {
-        Reply<T> reply = call.get();
-        for (int i = 0; i < TRIES && !(reply instanceof Reply.Done); i++) {
+    private static <T> T until(Supplier<EtcdResult<T>> call) throws InterruptedException {
+        EtcdResult<T> response = call.get();
+        for (int i = 0; i < TRIES && !(response instanceof EtcdResult.Done); i++) {
             Thread.sleep(500);
-            reply = call.get();
+            response = call.get();
         }
-        if (reply instanceof Reply.Done<T>(T value)) {
+        if (response instanceof EtcdResult.Done<T>(T value)) {
             return value;
         }
-        throw new AssertionError("in the end: " + reply);
+        throw new AssertionError("in the end: " + response);
     }
 }

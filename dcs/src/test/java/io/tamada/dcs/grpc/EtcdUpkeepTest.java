@@ -8,12 +8,12 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.dcs.EtcdSettings;
-import io.tamada.dcs.EtcdUpkeep;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
+import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.dcs.EtcdSpaceReclaimer;
 import io.tamada.dcs.etcd.EtcdServer;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,24 +35,28 @@ final class EtcdUpkeepTest {
         List<EtcdServer> servers = EtcdServer.cluster(3, "--quota-backend-bytes", "20000000");
         try (EtcdConnection etcd =
                 EtcdConnection.open(
-                        EtcdSettings.plain(servers.stream().map(EtcdServer::address).toList()))) {
-            EtcdUpkeep upkeep = new EtcdUpkeep(etcd.cluster(), etcd.maintenance(), WORTH);
+                        EtcdClientSettings.plain(
+                                servers.stream().map(EtcdServer::address).toList()))) {
+            EtcdSpaceReclaimer upkeep =
+                    new EtcdSpaceReclaimer(etcd.cluster(), etcd.maintenance(), WORTH);
             assertThat(upkeep.step()).as("nothing to do").isNull();
-            while (write(etcd, LARGE) instanceof KvReply.Answered) {
+            while (write(etcd, LARGE) instanceof KvResult.Answered) {
                 // Until it is full.
             }
             assertThat(write(etcd, "a little"))
                     .isInstanceOfSatisfying(
-                            KvReply.NotApplied.class,
+                            KvResult.NotApplied.class,
                             refused -> assertThat(refused.reason()).contains("space"));
             // As after two clients were refused at once, by different members.
             servers.forEach(EtcdUpkeepTest::raiseAlarm);
 
             List<String> done = new ArrayList<>();
-            for (int i = 0; i < 20 && !(write(etcd, "a little") instanceof KvReply.Answered); i++) {
+            for (int i = 0;
+                    i < 20 && !(write(etcd, "a little") instanceof KvResult.Answered);
+                    i++) {
                 done.add(String.valueOf(upkeep.step()));
             }
-            assertThat(write(etcd, "a little")).isInstanceOf(KvReply.Answered.class);
+            assertThat(write(etcd, "a little")).isInstanceOf(KvResult.Answered.class);
             assertThat(done).filteredOn(step -> step.startsWith("defragmented")).hasSize(3);
             assertThat(done).anyMatch(step -> step.startsWith("moved"));
             assertThat(upkeep.step()).isNull();
@@ -69,20 +73,25 @@ final class EtcdUpkeepTest {
                 EtcdServer learner = EtcdServer.prepared("late", small);
                 EtcdConnection etcd = EtcdConnection.open(voter.settings())) {
             assertThat(etcd.cluster().addLearner(learner.peerUrl(), TIMEOUT))
-                    .isInstanceOf(Reply.Done.class);
+                    .isInstanceOf(EtcdResult.Done.class);
             learner.join(List.of("e0=" + voter.peerUrl(), "late=" + learner.peerUrl()));
             learner.awaitReady();
-            while (write(etcd, LARGE) instanceof KvReply.Answered) {
+            while (write(etcd, LARGE) instanceof KvResult.Answered) {
                 // Until it is full.
             }
-            EtcdUpkeep upkeep = new EtcdUpkeep(etcd.cluster(), etcd.maintenance(), WORTH);
+            EtcdSpaceReclaimer upkeep =
+                    new EtcdSpaceReclaimer(etcd.cluster(), etcd.maintenance(), WORTH);
             List<String> done = new ArrayList<>();
-            for (int i = 0; i < 20 && !(write(etcd, "a little") instanceof KvReply.Answered); i++) {
+            for (int i = 0;
+                    i < 20 && !(write(etcd, "a little") instanceof KvResult.Answered);
+                    i++) {
                 done.add(String.valueOf(upkeep.step()));
             }
             assertThat(done.getFirst()).startsWith("removed the learner");
-            assertThat(write(etcd, "a little")).as("%s", done).isInstanceOf(KvReply.Answered.class);
-            assertThat(write(etcd, "more")).isInstanceOf(KvReply.Answered.class);
+            assertThat(write(etcd, "a little"))
+                    .as("%s", done)
+                    .isInstanceOf(KvResult.Answered.class);
+            assertThat(write(etcd, "more")).isInstanceOf(KvResult.Answered.class);
         }
     }
 
@@ -103,7 +112,7 @@ final class EtcdUpkeepTest {
         }
     }
 
-    private static KvReply<?> write(EtcdConnection etcd, String value) {
+    private static KvResult<?> write(EtcdConnection etcd, String value) {
         Txn.Op put = new Txn.Op.Put(Bytes.utf8("/k"), Bytes.utf8(value), 0);
         return etcd.kv().txn(new Txn(List.of(), List.of(put), List.of()), TIMEOUT);
     }

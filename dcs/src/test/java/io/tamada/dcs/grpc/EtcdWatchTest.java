@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.ClusterKeys;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.etcd.EtcdServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class EtcdWatchTest {
         servers = on;
         connection =
                 EtcdConnection.open(
-                        EtcdSettings.plain(on.stream().map(EtcdServer::address).toList()));
+                        EtcdClientSettings.plain(on.stream().map(EtcdServer::address).toList()));
         connection.watch(
                 KEYS.prefix(),
                 (key, before, after) -> {
@@ -60,9 +60,9 @@ final class EtcdWatchTest {
         woken(AT_LAST);
     }
 
-    private void woken(Duration within) throws InterruptedException {
-        assertThat(wakes.tryAcquire(within.toMillis(), TimeUnit.MILLISECONDS))
-                .as("woken within " + within)
+    private void woken(Duration timeout) throws InterruptedException {
+        assertThat(wakes.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS))
+                .as("woken within " + timeout)
                 .isTrue();
         wakes.drainPermits();
     }

@@ -2,7 +2,7 @@ package io.tamada.dcs.grpc;
 
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.contract.EtcdClusterContract;
 import io.tamada.dcs.etcd.EtcdServer;
 import java.io.IOException;
@@ -27,7 +27,8 @@ final class RealEtcdClusterTest extends EtcdClusterContract {
         servers = EtcdServer.cluster(3);
         connection =
                 EtcdConnection.open(
-                        EtcdSettings.plain(servers.stream().map(EtcdServer::address).toList()));
+                        EtcdClientSettings.plain(
+                                servers.stream().map(EtcdServer::address).toList()));
     }
 
     @AfterAll

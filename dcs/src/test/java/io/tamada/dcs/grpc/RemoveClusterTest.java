@@ -2,8 +2,8 @@ package io.tamada.dcs.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.port.ClusterStore.WriteOutcome;
-import io.tamada.core.port.ControlStore.Sight;
+import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.etcd.EtcdServer;
 import java.time.Duration;
@@ -28,12 +28,12 @@ class RemoveClusterTest {
             server.ctl("put", "/service/ab/config", "{}");
             var store = new PatroniControlStore(etcd.kv(), "service", "a");
 
-            assertThat(store.read(SOON)).isInstanceOf(Sight.Seen.class);
+            assertThat(store.read(SOON)).isInstanceOf(ClusterReadResult.Seen.class);
             assertThat(server.ctl("get", "--prefix", "--keys-only", "/service/a/members/").lines())
                     .filteredOn(line -> !line.isBlank())
                     .hasSize(120)
                     .contains("/service/a/members/n7");
-            assertThat(store.removeCluster(SOON)).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.removeCluster(SOON)).isEqualTo(new WriteResult.Done());
 
             assertThat(server.ctl("get", "--prefix", "--keys-only", "/service").strip())
                     .isEqualTo("/service/ab/config");

@@ -3,7 +3,7 @@ package io.tamada.dcs.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.net.HostPort;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +22,7 @@ final class UnreachableEndpointsTest {
             HostPort member = refusing(first);
             HostPort removed = refusing(second);
             try (EtcdConnection etcd =
-                    EtcdConnection.open(EtcdSettings.plain(List.of(member, removed)))) {
+                    EtcdConnection.open(EtcdClientSettings.plain(List.of(member, removed)))) {
                 while (etcd.unreachable().size() < 2) {
                     Thread.sleep(20);
                 }

@@ -1,9 +1,9 @@
 package io.tamada.node.discovery;
 
-import io.tamada.core.membership.LocationAnswer;
-import io.tamada.core.membership.LocationAnswer.Listed;
-import io.tamada.core.membership.LocationAnswer.Location;
-import io.tamada.core.membership.LocationAnswer.Useless;
+import io.tamada.core.membership.DiscoveryResult;
+import io.tamada.core.membership.DiscoveryResult.Listed;
+import io.tamada.core.membership.DiscoveryResult.Location;
+import io.tamada.core.membership.DiscoveryResult.Unusable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class AddressLookup {
 
     private final String name;
-    private @Nullable CompletableFuture<LocationAnswer> pending;
+    private @Nullable CompletableFuture<DiscoveryResult> pending;
 
     AddressLookup(String name) {
         this.name = name;
@@ -27,26 +27,26 @@ final class AddressLookup {
 
     void begin() {
         if (pending == null || pending.isDone()) {
-            CompletableFuture<LocationAnswer> asked = new CompletableFuture<>();
+            CompletableFuture<DiscoveryResult> asked = new CompletableFuture<>();
             pending = asked;
             Thread.ofPlatform().daemon().name("dns").start(() -> asked.complete(lookUp()));
         }
     }
 
     /// @param endNanos the deadline, on the scale of `System.nanoTime`.
-    LocationAnswer answerBy(long endNanos) {
+    DiscoveryResult answerBy(long endNanos) {
         if (pending == null) {
-            return new Useless(source(), "not asked");
+            return new Unusable(source(), "not asked");
         }
         try {
             return pending.get(Math.max(1, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            return new Useless(source(), "no answer in time");
+            return new Unusable(source(), "no answer in time");
         } catch (ExecutionException bug) {
-            return new Useless(source(), String.valueOf(bug.getMessage()));
+            return new Unusable(source(), String.valueOf(bug.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Useless(source(), "interrupted");
+            return new Unusable(source(), "interrupted");
         }
     }
 
@@ -54,7 +54,7 @@ final class AddressLookup {
         return "DNS " + name;
     }
 
-    private LocationAnswer lookUp() {
+    private DiscoveryResult lookUp() {
         try {
             List<Location> found = new ArrayList<>();
             for (InetAddress address : InetAddress.getAllByName(name)) {
@@ -62,7 +62,7 @@ final class AddressLookup {
             }
             return new Listed(source(), found);
         } catch (UnknownHostException | SecurityException unknown) {
-            return new Useless(source(), "no address is known");
+            return new Unusable(source(), "no address is known");
         }
     }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tamada.core.membership.LocationAnswer.Location;
+import io.tamada.core.membership.DiscoveryResult.Location;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 final class LocationDocument {
 
     /// This is ten times the number of instances that the hosting platform allows.
-    private static final int MOST_ROWS = 1000;
+    private static final int MAX_ROWS = 1000;
 
     private static final int SHOWN = 80;
 
@@ -39,44 +39,44 @@ final class LocationDocument {
     private LocationDocument() {}
 
     /// Reports why a response cannot be used. The message is meant for the operator.
-    static final class UselessException extends Exception {
+    static final class UnusableResponseException extends Exception {
         private static final long serialVersionUID = 1;
 
-        UselessException(String reason) {
+        UnusableResponseException(String reason) {
             super(reason);
         }
     }
 
     /// Returns each host once, with its latest expiry time, because several nodes may share an
     /// address.
-    static List<Location> parse(String text, String application) throws UselessException {
+    static List<Location> parse(String text, String application) throws UnusableResponseException {
         JsonNode root;
         try {
             root = JSON.readTree(text);
         } catch (JsonProcessingException other) {
-            throw new UselessException("not JSON: '" + shown(text) + "'");
+            throw new UnusableResponseException("not JSON: '" + shown(text) + "'");
         }
         String status = root.path("status").asText();
         JsonNode data = root.path("data");
         if (!status.equals("success")) {
             String message = data.path("message").asText();
-            throw new UselessException(
+            throw new UnusableResponseException(
                     "status '"
                             + shown(status)
                             + "'"
                             + (message.isEmpty() ? "" : ": " + shown(message)));
         }
         if (!data.isArray()) {
-            throw new UselessException("data is no list");
+            throw new UnusableResponseException("data is no list");
         }
-        if (data.size() > MOST_ROWS) {
-            throw new UselessException(data.size() + " rows, more than " + MOST_ROWS);
+        if (data.size() > MAX_ROWS) {
+            throw new UnusableResponseException(data.size() + " rows, more than " + MAX_ROWS);
         }
         Map<String, Long> expiries = new LinkedHashMap<>();
         for (JsonNode row : data) {
             String name = row.path("name").asText();
             if (!name.equals(application)) {
-                throw new UselessException(
+                throw new UnusableResponseException(
                         "a row is of '" + shown(name) + "', not of '" + application + "'");
             }
             expiries.merge(host(row.path("ip")), expiry(row.path("expireAt")), Math::max);
@@ -86,7 +86,7 @@ final class LocationDocument {
         return locations;
     }
 
-    private static String host(JsonNode ip) throws UselessException {
+    private static String host(JsonNode ip) throws UnusableResponseException {
         Matcher address = ADDRESS.matcher(ip.isTextual() ? ip.asText() : "");
         if (address.matches()) {
             for (int group = 1; group <= address.groupCount(); group++) {
@@ -95,17 +95,18 @@ final class LocationDocument {
                 }
             }
         }
-        throw new UselessException("a row has the address '" + shown(ip.asText()) + "'");
+        throw new UnusableResponseException("a row has the address '" + shown(ip.asText()) + "'");
     }
 
-    private static long expiry(JsonNode moment) throws UselessException {
+    private static long expiry(JsonNode moment) throws UnusableResponseException {
         if (moment.isMissingNode() || moment.isNull()) {
             return 0;
         }
         try {
             return Instant.parse(moment.asText()).toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException other) {
-            throw new UselessException("a row expires at '" + shown(moment.asText()) + "'");
+            throw new UnusableResponseException(
+                    "a row expires at '" + shown(moment.asText()) + "'");
         }
     }
 

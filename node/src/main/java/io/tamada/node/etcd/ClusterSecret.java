@@ -72,7 +72,7 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
     /// seconds.
     ///
     /// @throws IOException with a message for the operator.
-    String authorityKey(OpenSsl openssl) throws IOException, InterruptedException {
+    String caKey(OpenSsl openssl) throws IOException, InterruptedException {
         Matcher derived =
                 KEY.matcher(
                         openssl.run(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// (https://etcd.io/docs/latest/upgrades/upgrade_3_6).
 final class DataVersion {
 
-    private static final int LARGEST_STEP = 1;
+    private static final int MAX_STEP = 1;
     private static final int TRUSTS_THE_LIST = 6;
     private static final int PUTS_IT_RIGHT = 26;
 
@@ -37,18 +37,18 @@ final class DataVersion {
     /// @param patch -1 if the patch version is unknown.
     private record Last(int minor, int patch) {}
 
-    void ranBy(EtcdProgram program) throws IOException {
+    void ranBy(EtcdBinary program) throws IOException {
         boolean _ = DurableFiles.replace(note, program.version() + "\n");
     }
 
     /// Returns the reason why this binary must not run on the data, or null if it may. A downgrade
     /// is left for etcd itself to check.
-    @Nullable String whyNot(EtcdProgram program) throws IOException {
+    @Nullable String whyNot(EtcdBinary program) throws IOException {
         Last last = last();
         if (last == null || program.minor() <= last.minor) {
             return null;
         }
-        int next = last.minor + LARGEST_STEP;
+        int next = last.minor + MAX_STEP;
         if (program.minor() > next) {
             return "its data are of etcd 3.%d and this is %s: upgrade one minor version at a time, to 3.%d first"
                     .formatted(last.minor, program.version(), next);
@@ -66,7 +66,7 @@ final class DataVersion {
 
     private @Nullable Last last() throws IOException {
         String text = DurableFiles.readOrNull(note);
-        Matcher version = EtcdProgram.VERSION.matcher(text == null ? "" : text);
+        Matcher version = EtcdBinary.VERSION.matcher(text == null ? "" : text);
         if (version.find()) {
             return new Last(Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));
         }

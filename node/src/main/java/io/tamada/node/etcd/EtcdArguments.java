@@ -88,7 +88,7 @@ final class EtcdArguments {
             for (String side : List.of("", "peer-")) {
                 arguments.add("--" + side + "cert-file=" + certificates.identity());
                 arguments.add("--" + side + "key-file=" + certificates.identity());
-                arguments.add("--" + side + "trusted-ca-file=" + certificates.authority());
+                arguments.add("--" + side + "trusted-ca-file=" + certificates.caCertificate());
                 arguments.add("--" + side + "client-cert-auth=true");
             }
             // The certificate proves that the peer knows the secret. The source address of a

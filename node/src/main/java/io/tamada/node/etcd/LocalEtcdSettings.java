@@ -22,18 +22,17 @@ public record LocalEtcdSettings(
         Duration election,
         boolean trustsLoopback) {
 
-    private static final long SHORTEST_ELECTION_MILLIS = 500;
-    private static final long LONGEST_ELECTION_MILLIS = 2500;
-    private static final long SHORTEST_HEARTBEAT_MILLIS = 100;
+    private static final long MIN_ELECTION_MILLIS = 500;
+    private static final long MAX_ELECTION_MILLIS = 2500;
+    private static final long MIN_HEARTBEAT_MILLIS = 100;
 
     /// Derives the timeouts from the cluster's `ttl`. No lease can be renewed during an etcd
     /// election, which takes up to twice the election timeout. The election must fit into a quarter
     /// of `ttl`, or the failure of etcd's leader would stop the primary.
     public static LocalEtcdSettings forTtl(
             Path directory, NodeId id, String cluster, Duration ttl, boolean trustsLoopback) {
-        long election =
-                Math.clamp(ttl.toMillis() / 8, SHORTEST_ELECTION_MILLIS, LONGEST_ELECTION_MILLIS);
-        long heartbeat = Math.max(SHORTEST_HEARTBEAT_MILLIS, election / 10);
+        long election = Math.clamp(ttl.toMillis() / 8, MIN_ELECTION_MILLIS, MAX_ELECTION_MILLIS);
+        long heartbeat = Math.max(MIN_HEARTBEAT_MILLIS, election / 10);
         return new LocalEtcdSettings(
                 directory,
                 id,

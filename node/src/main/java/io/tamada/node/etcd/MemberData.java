@@ -1,6 +1,6 @@
 package io.tamada.node.etcd;
 
-import io.tamada.core.port.LocalEtcd.Disk;
+import io.tamada.core.port.LocalEtcd.DataState;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -16,7 +16,7 @@ final class MemberData {
     private static final String PROOF = "why-set-aside.txt";
 
     /// The database that etcd creates before its write-ahead log has only a few pages.
-    private static final long LARGEST_BEGINNING = 1 << 20;
+    private static final long MAX_INITIAL_SIZE = 1 << 20;
 
     private final Path directory;
     private final Path data;
@@ -27,7 +27,7 @@ final class MemberData {
     }
 
     /// Inspects the directory. etcd considers itself a member as soon as its first WAL file exists.
-    Disk look() {
+    DataState inspect() {
         try {
             if (!Files.exists(directory)) {
                 Files.createDirectories(
@@ -36,21 +36,21 @@ final class MemberData {
                                 PosixFilePermissions.fromString("rwx------")));
             }
             if (!Files.isWritable(directory)) {
-                return Disk.UNUSABLE;
+                return DataState.UNUSABLE;
             }
             Path log = data.resolve("member").resolve("wal");
             if (has(log, "*.wal")) {
-                return Disk.DATA;
+                return DataState.DATA;
             }
             // A snapshot or a large database without a WAL indicates damage, not a first start.
             Path snapshots = data.resolve("member").resolve("snap");
             Path database = snapshots.resolve("db");
             return has(snapshots, "*.snap")
-                            || (Files.exists(database) && Files.size(database) > LARGEST_BEGINNING)
-                    ? Disk.UNUSABLE
-                    : Disk.EMPTY;
+                            || (Files.exists(database) && Files.size(database) > MAX_INITIAL_SIZE)
+                    ? DataState.UNUSABLE
+                    : DataState.EMPTY;
         } catch (IOException failure) {
-            return Disk.UNUSABLE;
+            return DataState.UNUSABLE;
         }
     }
 
@@ -64,8 +64,8 @@ final class MemberData {
     }
 
     /// Removes the files of a first start that was interrupted before it created the WAL.
-    void clearBeginnings() throws IOException {
-        if (look() == Disk.EMPTY) {
+    void clearIncomplete() throws IOException {
+        if (inspect() == DataState.EMPTY) {
             DurableFiles.deleteTree(data);
         }
     }

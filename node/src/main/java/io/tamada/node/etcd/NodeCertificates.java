@@ -50,7 +50,7 @@ public final class NodeCertificates {
 
     /// Certificates are backdated by this time, so that they are also valid on a node whose clock
     /// is behind.
-    private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
+    private static final Duration CLOCK_SKEW = Duration.ofDays(1);
 
     private static final DateTimeFormatter ASN1 =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -96,7 +96,7 @@ public final class NodeCertificates {
     private final String openssl;
 
     /// The key is derived on first use, because the derivation is slow.
-    private @Nullable String authorityKey;
+    private @Nullable String caKey;
 
     /// @param directory a directory for the exclusive use of this class, which is created if it is
     ///     missing.
@@ -119,11 +119,11 @@ public final class NodeCertificates {
                         certificate.getNotBefore().toInstant(),
                         certificate.getNotAfter().toInstant());
         return certificate.getIssuerX500Principal().getName().equals("CN=tamada")
-                && validity.equals(LIFETIME.plus(CLOCKS_DIFFER));
+                && validity.equals(LIFETIME.plus(CLOCK_SKEW));
     }
 
     /// Returns the path of the CA certificate, in PEM format.
-    public Path authority() {
+    public Path caCertificate() {
         return directory.resolve("authority.pem");
     }
 
@@ -138,7 +138,7 @@ public final class NodeCertificates {
     ///
     /// @param purpose a label. Each label yields a different key.
     public synchronized byte[] keyFor(String purpose) {
-        String known = authorityKey;
+        String known = caKey;
         if (known == null) {
             throw new IllegalStateException("renew() comes first");
         }
@@ -156,7 +156,7 @@ public final class NodeCertificates {
     public boolean areValid() {
         try {
             X509Certificate own = read(identity());
-            own.verify(read(authority()).getPublicKey());
+            own.verify(read(caCertificate()).getPublicKey());
             own.checkValidity(Date.from(clock.instant()));
             return true;
         } catch (IOException | GeneralSecurityException unusable) {
@@ -215,7 +215,7 @@ public final class NodeCertificates {
             throws IOException, InterruptedException {
         Set<String> names = new TreeSet<>(OF_EVERY_NODE);
         names.addAll(hosts);
-        if (!force && authorityKey != null && isGood(names)) {
+        if (!force && caKey != null && isGood(names)) {
             return false;
         }
         Files.createDirectories(
@@ -232,8 +232,8 @@ public final class NodeCertificates {
     private boolean make(Path work, Set<String> names, boolean force)
             throws IOException, InterruptedException {
         OpenSsl tool = new OpenSsl(openssl, work);
-        String key = authorityKey == null ? secret.authorityKey(tool) : authorityKey;
-        authorityKey = key;
+        String key = caKey == null ? secret.caKey(tool) : caKey;
+        caKey = key;
         Files.writeString(work.resolve("conf"), CONFIGURATION + alternatives(names));
         Files.writeString(work.resolve("index"), "");
         Files.writeString(work.resolve("serial"), "01\n");
@@ -246,10 +246,10 @@ public final class NodeCertificates {
                                 + " -extensions authority -in ca.csr -out ca.pem"
                                 + " -startdate 20200101000000Z -enddate 21000101000000Z");
         String authority = Files.readString(work.resolve("ca.pem"));
-        boolean isSame = isAuthority(work.resolve("ca.pem"));
+        boolean isSame = isCaCertificate(work.resolve("ca.pem"));
         if (isSame) {
             // Earlier releases wrote the file for its owner only.
-            publishAuthority();
+            publishCaCertificate();
         }
         if (!force && isSame && isGood(names)) {
             return false;
@@ -265,15 +265,15 @@ public final class NodeCertificates {
                         "ca -config conf -batch -notext -cert ca.pem -keyfile /dev/stdin -rand_serial"
                                 + " -extensions node -in node.csr -out node.crt"
                                 + " -startdate "
-                                + ASN1.format(now.minus(CLOCKS_DIFFER))
+                                + ASN1.format(now.minus(CLOCK_SKEW))
                                 + " -enddate "
                                 + ASN1.format(now.plus(LIFETIME)));
         String identity =
                 Files.readString(work.resolve("node.crt"))
                         + Files.readString(work.resolve("node.key"));
         if (!isSame) {
-            boolean _ = DurableFiles.replace(authority(), authority);
-            publishAuthority();
+            boolean _ = DurableFiles.replace(caCertificate(), authority);
+            publishCaCertificate();
         }
         boolean isNew = DurableFiles.replace(identity(), identity);
         LOG.info(
@@ -284,15 +284,16 @@ public final class NodeCertificates {
     }
 
     /// The CA certificate is public, and a copy of the file keeps its mode.
-    private void publishAuthority() throws IOException {
-        Files.setPosixFilePermissions(authority(), PosixFilePermissions.fromString("rw-r--r--"));
+    private void publishCaCertificate() throws IOException {
+        Files.setPosixFilePermissions(
+                caCertificate(), PosixFilePermissions.fromString("rw-r--r--"));
     }
 
     /// Returns whether the CA certificate on disk has the same key as the generated one. Only the
     /// keys are compared, because the self-signature may differ each time.
-    private boolean isAuthority(Path made) {
+    private boolean isCaCertificate(Path made) {
         try {
-            return read(authority()).getPublicKey().equals(read(made).getPublicKey());
+            return read(caCertificate()).getPublicKey().equals(read(made).getPublicKey());
         } catch (IOException | GeneralSecurityException unusable) {
             return false;
         }
@@ -320,7 +321,7 @@ public final class NodeCertificates {
     private boolean isGood(Set<String> names) {
         try {
             X509Certificate own = read(identity());
-            PublicKey authority = read(authority()).getPublicKey();
+            PublicKey authority = read(caCertificate()).getPublicKey();
             own.verify(authority);
             Instant now = clock.instant();
             // A certificate that was issued while the clock was ahead is not valid yet.

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 /// arguments, which every user of the machine could read.
 final class OpenSsl {
 
-    private static final Duration LONGEST = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final String program;
+    private final String binary;
     private final Path directory;
 
-    OpenSsl(String program, Path directory) {
-        this.program = program;
+    OpenSsl(String binary, Path directory) {
+        this.binary = binary;
         this.directory = directory;
     }
 
@@ -30,7 +30,7 @@ final class OpenSsl {
     /// @throws IOException with a message for the operator, if the binary is missing or fails.
     String run(String input, String arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(program);
+        command.add(binary);
         command.addAll(List.of(arguments.split(" ")));
         ProcessBuilder builder = new ProcessBuilder(command);
         SupervisedEnvironment.replace(builder.environment());
@@ -50,19 +50,19 @@ final class OpenSsl {
         } catch (IOException closed) {
             // The process exited before it read all input. Its exit code is checked below.
         }
-        if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
-            PosixKill.Sent _ = PosixKill.signal(process.pid(), PosixKill.SIGKILL);
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            PosixKill.SignalResult _ = PosixKill.signal(process.pid(), PosixKill.SIGKILL);
             throw new IOException("openssl " + command.get(1) + " has not ended by itself");
         }
-        String said =
+        String reported =
                 new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         if (process.exitValue() != 0) {
             throw new IOException(
                     "openssl "
                             + command.get(1)
                             + " has failed: "
-                            + said.strip().replaceAll("\\s+", " "));
+                            + reported.strip().replaceAll("\\s+", " "));
         }
-        return said;
+        return reported;
     }
 }

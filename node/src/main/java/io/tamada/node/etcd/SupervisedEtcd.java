@@ -30,8 +30,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     private final EtcdArguments arguments;
     private final MemberData data;
     private final DataVersion version;
-    private final Handover handover;
-    private final Supervisor companion;
+    private final EtcdLeaderTransfer handover;
+    private final Supervisor supervisor;
 
     /// The address at which other nodes reach the member. It is null until a start is requested.
     private @Nullable NodeAddress self;
@@ -39,7 +39,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     /// The arguments that apply only while the member has no data.
     private List<String> initial = List.of();
 
-    private Disk disk;
+    private DataState disk;
 
     /// Whether the next start makes the member the only member of its cluster.
     private boolean alone;
@@ -47,7 +47,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     /// Whether the member is a learner that must be promoted before that start.
     private boolean promote;
 
-    private @Nullable EtcdProgram program;
+    private @Nullable EtcdBinary binary;
 
     /// @param certificates null if etcd runs without TLS, which is safe only on a private network.
     /// @param cluster the client that transfers the etcd leadership before a stop.
@@ -60,27 +60,27 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         this.arguments = new EtcdArguments(settings, certificates);
         this.data = new MemberData(settings.directory(), arguments.data());
         this.version = new DataVersion(settings.directory(), arguments.data());
-        this.handover = new Handover(cluster);
-        this.disk = data.look();
-        this.companion = new Supervisor(this, settings.directory().resolve("etcd.log"));
+        this.handover = new EtcdLeaderTransfer(cluster);
+        this.disk = data.inspect();
+        this.supervisor = new Supervisor(this, settings.directory().resolve("etcd.log"));
     }
 
     /// Adopts a process that a previous agent left running, and starts the supervision.
     ///
     /// @throws IOException if the processes of this machine cannot be listed.
     public SupervisedEtcd start() throws IOException {
-        companion.start();
+        supervisor.start();
         return this;
     }
 
     @Override
     public synchronized Observed observe() {
-        boolean isRunning = companion.isRunning();
-        return new Observed(disk, isRunning, isRunning ? null : companion.complaint());
+        boolean isRunning = supervisor.isRunning();
+        return new Observed(disk, isRunning, isRunning ? null : supervisor.lastError());
     }
 
     @Override
-    public void found(NodeAddress self) {
+    public void createCluster(NodeAddress self) {
         // A random token yields a unique cluster ID, so that this cluster cannot be mistaken for
         // one that was bootstrapped here earlier.
         byte[] random = new byte[8];
@@ -97,9 +97,9 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     }
 
     private synchronized void begin(NodeAddress address, List<String> first) {
-        boolean isOurs = companion.isWanted() || companion.isRunning();
-        if (!isOurs && disk != Disk.EMPTY) {
-            companion.complain(
+        boolean isOurs = supervisor.isWanted() || supervisor.isRunning();
+        if (!isOurs && disk != DataState.EMPTY) {
+            supervisor.recordError(
                     "not begun: there are data of a member already, or the disk is unusable");
             return;
         }
@@ -107,26 +107,26 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     }
 
     @Override
-    public void goOn(NodeAddress self) {
+    public void resume(NodeAddress self) {
         run(self, List.of());
     }
 
     private synchronized void run(NodeAddress address, List<String> first) {
         self = address;
         initial = first;
-        companion.keepRunning();
+        supervisor.keepRunning();
     }
 
     @Override
     public void stop() {
-        companion.stop();
+        supervisor.stop();
     }
 
     /// Works like [#stop], and waits for the process to exit.
     ///
     /// @return whether the process has exited.
-    public boolean stopWithin(Duration timeout) throws InterruptedException {
-        return companion.stopWithin(timeout);
+    public boolean stopWithTimeout(Duration timeout) throws InterruptedException {
+        return supervisor.stopWithTimeout(timeout);
     }
 
     /// Restarts the local member on its existing data as the only member of its cluster, regardless
@@ -135,28 +135,28 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     /// @param learner whether the member is a learner.
     /// @return false if no member is supposed to run on this node, or the member has no data.
     public synchronized boolean standAlone(boolean learner) {
-        if (!companion.isWanted() || disk != Disk.DATA) {
+        if (!supervisor.isWanted() || disk != DataState.DATA) {
             return false;
         }
         alone = true;
         promote = learner;
-        companion.hurry();
+        supervisor.hurry();
         return true;
     }
 
     @Override
     public synchronized boolean setAside(String proof) {
-        if (!companion.hasStopped()) {
+        if (!supervisor.hasStopped()) {
             return false;
         }
         try {
             data.setAside(proof);
-            disk = data.look();
-            companion.clearComplaint();
+            disk = data.inspect();
+            supervisor.clearLastError();
             LOG.warn("etcd's data were set aside: {}", proof);
-            return disk == Disk.EMPTY;
+            return disk == DataState.EMPTY;
         } catch (IOException failure) {
-            companion.complain("its data cannot be set aside: " + FileFailure.text(failure));
+            supervisor.recordError("its data cannot be set aside: " + FileFailure.text(failure));
             return false;
         }
     }
@@ -177,8 +177,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     }
 
     @Override
-    public @Nullable String look(@Nullable SupervisedProcess running) {
-        Disk seen = data.look();
+    public @Nullable String check(@Nullable SupervisedProcess running) {
+        DataState seen = data.inspect();
         NodeAddress address;
         synchronized (this) {
             disk = seen;
@@ -211,7 +211,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
     public @Nullable List<String> prepare() throws IOException, InterruptedException {
         NodeAddress address;
         List<String> first;
-        Disk seen;
+        DataState seen;
         synchronized (this) {
             address = self;
             first = initial;
@@ -220,27 +220,27 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         if (address == null) {
             return null;
         }
-        if (seen == Disk.UNUSABLE) {
+        if (seen == DataState.UNUSABLE) {
             throw new IOException(settings.directory() + " cannot be used");
         }
-        if (seen == Disk.EMPTY && first.isEmpty()) {
+        if (seen == DataState.EMPTY && first.isEmpty()) {
             throw new IOException("there are no data to go on with in " + arguments.data());
         }
-        if (program == null) {
-            program = EtcdProgram.find(System.getenv("PATH"));
+        if (binary == null) {
+            binary = EtcdBinary.find(System.getenv("PATH"));
         }
-        String tooNew = seen == Disk.DATA ? version.whyNot(program) : null;
+        String tooNew = seen == DataState.DATA ? version.whyNot(binary) : null;
         if (tooNew != null) {
             throw new IOException("it is not started: " + tooNew);
         }
         if (certificates != null) {
             boolean _ = certificates.renewFor(address.host());
         }
-        data.clearBeginnings();
+        data.clearIncomplete();
         List<String> line = new ArrayList<>();
-        line.add(program.path().toString());
-        line.addAll(arguments.all(address, program.minor(), OwnAddresses.all(address.host())));
-        if (seen == Disk.EMPTY) {
+        line.add(binary.path().toString());
+        line.addAll(arguments.all(address, binary.minor(), OwnAddresses.all(address.host())));
+        if (seen == DataState.EMPTY) {
             line.addAll(first);
         }
         synchronized (this) {
@@ -254,7 +254,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
                 line.add("--force-new-cluster");
             }
         }
-        version.ranBy(program);
+        version.ranBy(binary);
         return line;
     }
 
@@ -265,12 +265,12 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     @Override
     public String reason(List<String> printed) {
-        return EtcdReason.of(printed);
+        return EtcdExitReason.of(printed);
     }
 
     /// Stops the supervision and leaves etcd running.
     @Override
     public void close() {
-        companion.close();
+        supervisor.close();
     }
 }

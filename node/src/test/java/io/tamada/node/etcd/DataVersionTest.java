@@ -15,8 +15,8 @@ final class DataVersionTest {
 
     @TempDir private Path directory = Path.of("");
 
-    private static EtcdProgram program(int minor, int patch) {
-        return new EtcdProgram(Path.of("/usr/bin/etcd"), minor, patch);
+    private static EtcdBinary program(int minor, int patch) {
+        return new EtcdBinary(Path.of("/usr/bin/etcd"), minor, patch);
     }
 
     private DataVersion data() {
@@ -38,11 +38,11 @@ final class DataVersionTest {
             throws IOException {
         assertThat(data().whyNot(program(minor, patch))).isNull();
         data().ranBy(program(lastMinor, lastPatch));
-        String said = data().whyNot(program(minor, patch));
+        String reported = data().whyNot(program(minor, patch));
         if (why == null) {
-            assertThat(said).isNull();
+            assertThat(reported).isNull();
         } else {
-            assertThat(said).contains("of etcd 3." + lastMinor, why);
+            assertThat(reported).contains("of etcd 3." + lastMinor, why);
         }
     }
 

@@ -36,11 +36,11 @@ final class NodeCertificatesTest {
         for (NodeCertificates node : List.of(one, two, otherSecret, otherCluster)) {
             assertThat(node.renew(List.of("10.0.0.1"))).isTrue();
         }
-        assertThat(one.authority()).hasSameTextualContentAs(two.authority());
-        assertThat(Files.readString(otherSecret.authority()))
-                .isNotEqualTo(Files.readString(one.authority()));
-        assertThat(Files.readString(otherCluster.authority()))
-                .isNotEqualTo(Files.readString(one.authority()));
+        assertThat(one.caCertificate()).hasSameTextualContentAs(two.caCertificate());
+        assertThat(Files.readString(otherSecret.caCertificate()))
+                .isNotEqualTo(Files.readString(one.caCertificate()));
+        assertThat(Files.readString(otherCluster.caCertificate()))
+                .isNotEqualTo(Files.readString(one.caCertificate()));
         assertThat(Files.readString(one.identity()))
                 .isNotEqualTo(Files.readString(two.identity()))
                 .contains("BEGIN CERTIFICATE", "BEGIN PRIVATE KEY");
@@ -56,7 +56,7 @@ final class NodeCertificatesTest {
             throws IOException, InterruptedException {
         NodeCertificates node = certificates("node", SECRET, "demo");
         assertThat(node.renew(List.of("10.0.0.1", "fd00::1"))).isTrue();
-        String authority = Files.readString(node.authority());
+        String authority = Files.readString(node.caCertificate());
         assertThat(node.renew(List.of("10.0.0.1", "fd00:0:0::1"))).isFalse();
         assertThat(certificates("node", SECRET, "demo").renew(List.of("10.0.0.1")))
                 .as("after a restart")
@@ -65,7 +65,7 @@ final class NodeCertificatesTest {
         assertThat(node.renew(List.of("10.0.0.1"))).isTrue();
         assertThat(node.renew(List.of("10.0.0.1"))).isFalse();
         assertThat(node.renew(List.of("node-a.example"))).isTrue();
-        assertThat(Files.readString(node.authority())).isEqualTo(authority);
+        assertThat(Files.readString(node.caCertificate())).isEqualTo(authority);
         now = now.plus(Duration.ofDays(400));
         assertThat(node.renew(List.of("node-a.example"))).isTrue();
         now = now.minus(Duration.ofDays(2));

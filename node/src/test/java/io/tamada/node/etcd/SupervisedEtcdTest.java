@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
-import io.tamada.core.port.LocalEtcd.Disk;
+import io.tamada.core.port.LocalEtcd.DataState;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.platform.os.PosixKill;
 import java.io.IOException;
@@ -41,12 +41,12 @@ final class SupervisedEtcdTest {
             throws IOException, InterruptedException {
         try (TestMember one = new TestMember(home, "1", SECRET);
                 TestMember two = new TestMember(home, "2", SECRET)) {
-            assertThat(one.etcd.observe().disk()).isEqualTo(Disk.EMPTY);
-            one.etcd.found(one.address);
+            assertThat(one.etcd.observe().disk()).isEqualTo(DataState.EMPTY);
+            one.etcd.createCluster(one.address);
             Members founded =
                     until(
                             () -> one.connection.cluster().members(TIMEOUT),
-                            reply -> reply instanceof Reply.Done);
+                            response -> response instanceof EtcdResult.Done);
             assertThat(founded.members())
                     .singleElement()
                     .satisfies(
@@ -58,7 +58,7 @@ final class SupervisedEtcdTest {
             Members added =
                     until(
                             () -> two.connection.cluster().addLearner(two.peerUrl(), TIMEOUT),
-                            reply -> reply instanceof Reply.Done);
+                            response -> response instanceof EtcdResult.Done);
             two.etcd.join(two.address, added.members());
             EtcdMember second =
                     added.members().stream()
@@ -67,16 +67,16 @@ final class SupervisedEtcdTest {
                             .orElseThrow();
             until(
                     () -> two.connection.cluster().promote(second.id(), TIMEOUT),
-                    reply -> reply instanceof Reply.Done);
+                    response -> response instanceof EtcdResult.Done);
             assertThat(status(one).leaderId()).isNotEqualTo(second.id());
 
             one.asks(one, two);
             two.asks(two);
-            assertThat(one.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
+            assertThat(one.etcd.stopWithTimeout(Duration.ofSeconds(40))).isTrue();
             // Alone it could not have been elected.
             assertThat(Files.readString(two.directory.resolve("etcd/etcd.log")))
                     .contains(Long.toHexString(second.id()) + " became leader");
-            one.etcd.goOn(one.address);
+            one.etcd.resume(one.address);
             assertThat(cluster(two)).isEqualTo(founded.clusterId());
         }
     }
@@ -86,36 +86,36 @@ final class SupervisedEtcdTest {
             throws IOException, InterruptedException {
         try (TestMember voter = new TestMember(home, "1", SECRET);
                 TestMember learner = new TestMember(home, "2", SECRET)) {
-            voter.etcd.found(voter.address);
+            voter.etcd.createCluster(voter.address);
             long cluster = cluster(voter);
             Bytes key = Bytes.utf8("key");
             Txn put = new Txn(List.of(), List.of(new Txn.Op.Put(key, key, 0)), List.of());
             assertThat(voter.connection.kv().txn(put, TIMEOUT))
-                    .isInstanceOf(KvReply.Answered.class);
+                    .isInstanceOf(KvResult.Answered.class);
             Members added =
                     until(
                             () -> voter.connection.cluster().addLearner(learner.peerUrl(), TIMEOUT),
-                            reply -> reply instanceof Reply.Done);
+                            response -> response instanceof EtcdResult.Done);
             learner.etcd.join(learner.address, added.members());
             assertThat(status(learner).learner()).isTrue();
-            assertThat(voter.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
+            assertThat(voter.etcd.stopWithTimeout(Duration.ofSeconds(40))).isTrue();
 
             assertThat(learner.etcd.standAlone(/* learner= */ true)).isTrue();
             assertThat(cluster(learner)).isEqualTo(cluster);
             // The promotion must also survive a restart.
-            PosixKill.Sent _ = PosixKill.signal(learner.pid(), PosixKill.SIGKILL);
+            PosixKill.SignalResult _ = PosixKill.signal(learner.pid(), PosixKill.SIGKILL);
 
             Members recovered =
                     until(
                             () -> learner.connection.cluster().members(TIMEOUT),
-                            reply -> reply instanceof Reply.Done);
+                            response -> response instanceof EtcdResult.Done);
             assertThat(recovered.members())
                     .extracting(EtcdMember::name, EtcdMember::learner)
                     .containsExactly(tuple(learner.id.value(), false));
             assertThat(learner.connection.kv().range(new KeyRange.Key(key), TIMEOUT))
                     .isInstanceOfSatisfying(
-                            KvReply.Answered.class,
-                            read -> assertThat(((RangeAnswer) read.value()).kvs()).hasSize(1));
+                            KvResult.Answered.class,
+                            read -> assertThat(((RangeResult) read.value()).kvs()).hasSize(1));
         }
     }
 
@@ -136,14 +136,14 @@ final class SupervisedEtcdTest {
     void aNodeWithAnotherSecretGetsNeitherInNorAnAnswer() throws IOException, InterruptedException {
         try (TestMember one = new TestMember(home, "1", SECRET);
                 TestMember stranger = new TestMember(home, "2", "another secret altogether")) {
-            one.etcd.found(one.address);
+            one.etcd.createCluster(one.address);
             until(
                     () -> one.connection.cluster().members(TIMEOUT),
-                    reply -> reply instanceof Reply.Done);
+                    response -> response instanceof EtcdResult.Done);
             stranger.asks(one);
             assertThat(stranger.connection.cluster().members(TIMEOUT))
                     .isInstanceOfSatisfying(
-                            Reply.Unknown.class,
+                            EtcdResult.Unknown.class,
                             refused ->
                                     assertThat(refused.reason())
                                             .containsIgnoringCase("certificat"));
@@ -152,18 +152,18 @@ final class SupervisedEtcdTest {
             Members added =
                     until(
                             () -> one.connection.cluster().addLearner(stranger.peerUrl(), TIMEOUT),
-                            reply -> reply instanceof Reply.Done);
+                            response -> response instanceof EtcdResult.Done);
             stranger.etcd.join(stranger.address, added.members());
             until(
-                    () -> new Reply.Done<>(stranger.etcd.observe()),
-                    reply ->
-                            reply instanceof Reply.Done<?>(var seen)
+                    () -> new EtcdResult.Done<>(stranger.etcd.observe()),
+                    response ->
+                            response instanceof EtcdResult.Done<?>(var seen)
                                     && String.valueOf(seen).contains("cluster"));
             assertThat(one.connection.cluster().members(TIMEOUT))
                     .isInstanceOfSatisfying(
-                            Reply.Done.class,
-                            reply ->
-                                    assertThat(((Members) reply.value()).members())
+                            EtcdResult.Done.class,
+                            response ->
+                                    assertThat(((Members) response.value()).members())
                                             .filteredOn(EtcdMember::learner)
                                             .singleElement()
                                             .satisfies(m -> assertThat(m.name()).isEmpty()));
@@ -174,31 +174,31 @@ final class SupervisedEtcdTest {
     void itOutlivesTheAgentComesBackWhenItDiesAndIsWipedOnlyByMovingItAside()
             throws IOException, InterruptedException {
         try (TestMember node = new TestMember(home, "1", SECRET)) {
-            node.etcd.found(node.address);
+            node.etcd.createCluster(node.address);
             long cluster = cluster(node);
             long pid = node.pid();
             node.agentDiesAndComesBack();
             assertThat(node.etcd.observe().running()).isTrue();
-            node.etcd.goOn(node.address);
+            node.etcd.resume(node.address);
             assertThat(cluster(node)).isEqualTo(cluster);
             assertThat(node.pid()).as("the same process").isEqualTo(pid);
 
-            PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+            PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
             assertThat(cluster(node)).isEqualTo(cluster);
             assertThat(node.pid()).isNotEqualTo(pid);
 
             assertThat(node.etcd.setAside("too early")).isFalse();
-            assertThat(node.etcd.stopWithin(Duration.ofSeconds(40))).isTrue();
-            assertThat(node.etcd.observe().disk()).isEqualTo(Disk.DATA);
-            node.etcd.found(node.address);
-            assertThat(node.etcd.observe().complaint()).contains("data of a member already");
+            assertThat(node.etcd.stopWithTimeout(Duration.ofSeconds(40))).isTrue();
+            assertThat(node.etcd.observe().disk()).isEqualTo(DataState.DATA);
+            node.etcd.createCluster(node.address);
+            assertThat(node.etcd.observe().lastError()).contains("data of a member already");
             assertThat(node.etcd.setAside("removed by 2222")).isTrue();
-            assertThat(node.etcd.observe().disk()).isEqualTo(Disk.EMPTY);
+            assertThat(node.etcd.observe().disk()).isEqualTo(DataState.EMPTY);
             Path aside = node.directory.resolve("etcd/set-aside");
             assertThat(aside.resolve("member/wal")).isNotEmptyDirectory();
             assertThat(aside.resolve("why-set-aside.txt")).hasContent("removed by 2222");
 
-            node.etcd.found(node.address);
+            node.etcd.createCluster(node.address);
             assertThat(cluster(node)).as("a new cluster has a new id").isNotEqualTo(cluster);
         }
     }
@@ -206,29 +206,29 @@ final class SupervisedEtcdTest {
     private static long cluster(TestMember node) {
         return until(
                         () -> node.connection.cluster().members(TIMEOUT),
-                        reply -> reply instanceof Reply.Done)
+                        response -> response instanceof EtcdResult.Done)
                 .clusterId();
     }
 
-    private static Status status(TestMember node) {
+    private static EtcdMemberStatus status(TestMember node) {
         return until(
                 () -> node.connection.cluster().status(node.clientUrl(), TIMEOUT),
-                reply -> reply instanceof Reply.Done);
+                response -> response instanceof EtcdResult.Done);
     }
 
-    private static <T> T until(Supplier<Reply<T>> call, Predicate<Reply<T>> isWanted) {
-        Reply<T> reply = call.get();
+    private static <T> T until(Supplier<EtcdResult<T>> call, Predicate<EtcdResult<T>> isWanted) {
+        EtcdResult<T> response = call.get();
         try {
-            for (int i = 0; i < TRIES && !isWanted.test(reply); i++) {
+            for (int i = 0; i < TRIES && !isWanted.test(response); i++) {
                 Thread.sleep(500);
-                reply = call.get();
+                response = call.get();
             }
         } catch (InterruptedException interrupted) {
             throw new IllegalStateException(interrupted);
         }
-        if (isWanted.test(reply) && reply instanceof Reply.Done<T>(T value)) {
+        if (isWanted.test(response) && response instanceof EtcdResult.Done<T>(T value)) {
             return value;
         }
-        throw new AssertionError("in the end: " + reply);
+        throw new AssertionError("in the end: " + response);
     }
 }

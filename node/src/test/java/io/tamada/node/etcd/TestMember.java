@@ -2,7 +2,7 @@ package io.tamada.node.etcd;
 
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
-import io.tamada.dcs.EtcdSettings;
+import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.postgres.FreePorts;
@@ -39,12 +39,12 @@ final class TestMember implements AutoCloseable {
         endpoints = List.of(clientUrl());
         connection =
                 EtcdConnection.open(
-                        new EtcdSettings(
+                        new EtcdClientSettings(
                                 List.of(),
-                                EtcdSettings.Protocol.HTTPS,
+                                EtcdClientSettings.EtcdProtocol.HTTPS,
                                 null,
                                 null,
-                                certificates.authority(),
+                                certificates.caCertificate(),
                                 certificates.identity(),
                                 certificates.identity()));
         connection.follow(() -> endpoints);
@@ -86,7 +86,7 @@ final class TestMember implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (!etcd.stopWithin(Duration.ofSeconds(40))) {
+            if (!etcd.stopWithTimeout(Duration.ofSeconds(40))) {
                 throw new IllegalStateException("etcd runs on: " + pid());
             }
         } catch (IOException failure) {

@@ -33,7 +33,7 @@ public final class PeerRound {
     private static final int BODY_LIMIT_BYTES = 256 * 1024;
 
     /// @param url API URL of the member.
-    public record Target(String name, String url) {
+    public record PeerTarget(String name, String url) {
 
         boolean isSecure() {
             return url.toLowerCase(Locale.ROOT).startsWith("https://");
@@ -41,7 +41,7 @@ public final class PeerRound {
     }
 
     /// Converts a response, or the lack of one, into the caller's result.
-    public interface Reading<T> {
+    public interface ResponseParser<T> {
         T answered(String name, WebResponse answer) throws IOException;
 
         /// Returns a second request, whose response replaces the first; null if there is none.
@@ -53,10 +53,10 @@ public final class PeerRound {
     }
 
     /// @param stamps identify the versions of the files from which the context was made.
-    private record Prepared(List<String> stamps, SSLContext context) {}
+    private record CachedTlsContext(List<String> stamps, SSLContext context) {}
 
     private final @Nullable PeerTls tls;
-    private volatile @Nullable Prepared prepared;
+    private volatile @Nullable CachedTlsContext prepared;
     private final Semaphore free = new Semaphore(REQUEST_LIMIT);
 
     /// @param tls null for servers that are not members. Their certificates are verified, including
@@ -66,11 +66,16 @@ public final class PeerRound {
     }
 
     /// Returns one result for each target, in the same order.
-    public <T> List<T> ask(
-            List<Target> targets, PeerRequest request, Duration timeout, Reading<T> reading) {
+    public <T> List<T> send(
+            List<PeerTarget> targets,
+            PeerRequest request,
+            Duration timeout,
+            ResponseParser<T> reading) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         SSLContext context =
-                tls != null && targets.stream().anyMatch(Target::isSecure) ? tlsContext(tls) : null;
+                tls != null && targets.stream().anyMatch(PeerTarget::isSecure)
+                        ? tlsContext(tls)
+                        : null;
         WebClient client =
                 WebClient.DEFAULT
                         .with()
@@ -82,7 +87,7 @@ public final class PeerRound {
         CountDownLatch unanswered = new CountDownLatch(targets.size());
         List<HttpTransfer> transfers = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
-            Target target = targets.get(i);
+            PeerTarget target = targets.get(i);
             HttpTransfer transfer = new HttpTransfer(client, deadlineNanos);
             transfers.add(transfer);
             int slot = i;
@@ -121,7 +126,10 @@ public final class PeerRound {
     }
 
     private static <T> T result(
-            Target target, HttpTransfer transfer, PeerRequest request, Reading<T> reading) {
+            PeerTarget target,
+            HttpTransfer transfer,
+            PeerRequest request,
+            ResponseParser<T> reading) {
         String name = target.name();
         try {
             WebResponse first = transfer.execute(request.to(target.url()));
@@ -142,12 +150,12 @@ public final class PeerRound {
     private @Nullable SSLContext tlsContext(PeerTls tls) {
         try {
             List<String> stamps = tls.stamps();
-            Prepared before = prepared;
+            CachedTlsContext before = prepared;
             if (before != null && before.stamps().equals(stamps)) {
                 return before.context();
             }
             SSLContext context = tls.context();
-            prepared = new Prepared(stamps, context);
+            prepared = new CachedTlsContext(stamps, context);
             return context;
         } catch (TlsFileException | GeneralSecurityException unusable) {
             LOG.warn("peers cannot be asked over TLS: {}", unusable.getMessage());

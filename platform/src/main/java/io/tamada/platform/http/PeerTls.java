@@ -1,7 +1,7 @@
 package io.tamada.platform.http;
 
+import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.platform.tls.PemFiles;
-import io.tamada.platform.tls.Renewed;
 import io.tamada.platform.tls.TlsFileException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -23,41 +23,37 @@ import org.jspecify.annotations.Nullable;
 /// peer's chain against `cacert`, but not the host name, because members are often addressed by IP
 /// address.
 ///
-/// @param authorityFile `ctl.cacert` or `restapi.cafile`; null for the certificate authorities of
+/// @param caFile `ctl.cacert` or `restapi.cafile`; null for the certificate authorities of
 ///     the Java runtime.
 /// @param certificateFile `ctl.certfile` or `restapi.certfile`; null disables verification.
 /// @param isOnlyShown whether the API requests a client certificate without requiring one. The
 ///     certificate is then presented only if the CA would accept it for a client, and peers are not
 ///     verified.
 public record PeerTls(
-        @Nullable Path authorityFile,
+        @Nullable Path caFile,
         @Nullable Path certificateFile,
         @Nullable Path keyFile,
         @Nullable String keyFilePassword,
         boolean isOnlyShown) {
 
     public PeerTls(
-            @Nullable Path authorityFile,
+            @Nullable Path caFile,
             @Nullable Path certificateFile,
             @Nullable Path keyFile,
             @Nullable String keyFilePassword) {
-        this(authorityFile, certificateFile, keyFile, keyFilePassword, false);
+        this(caFile, certificateFile, keyFile, keyFilePassword, false);
     }
 
     public static final PeerTls UNVERIFIED = new PeerTls(null, null, null, null);
 
     @Override
     public String toString() {
-        return "PeerTls[authorityFile="
-                + authorityFile
-                + ", certificateFile="
-                + certificateFile
-                + "]";
+        return "PeerTls[authorityFile=" + caFile + ", certificateFile=" + certificateFile + "]";
     }
 
     /// Returns values that change whenever one of the files changes.
     List<String> stamps() {
-        return Renewed.stamps(Arrays.asList(authorityFile, certificateFile, keyFile));
+        return FileBackedValue.stamps(Arrays.asList(caFile, certificateFile, keyFile));
     }
 
     SSLContext context() throws TlsFileException, GeneralSecurityException {
@@ -73,12 +69,12 @@ public record PeerTls(
     /// Returns whether the CA accepts the certificate for a client. A server aborts the handshake
     /// on an untrusted certificate, even if a certificate is optional.
     private boolean isTaken(Path file) throws TlsFileException {
-        if (authorityFile == null) {
+        if (caFile == null) {
             return false;
         }
         X509Certificate[] chain = PemFiles.certificates(file).toArray(new X509Certificate[0]);
         try {
-            for (TrustManager authorities : PemFiles.trust(authorityFile)) {
+            for (TrustManager authorities : PemFiles.trust(caFile)) {
                 if (authorities instanceof X509TrustManager x509) {
                     x509.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
                 }
@@ -99,7 +95,7 @@ public record PeerTls(
         if (certificateFile == null || isOnlyShown) {
             return anyPeer();
         }
-        return authorityFile == null ? null : PemFiles.trust(authorityFile);
+        return caFile == null ? null : PemFiles.trust(caFile);
     }
 
     /// Accepts every certificate, so the connection is encrypted but the peer is not authenticated.

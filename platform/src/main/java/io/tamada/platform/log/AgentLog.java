@@ -123,7 +123,7 @@ public final class AgentLog implements AutoCloseable {
             case INFO -> Level.INFO;
             case WARNING -> Level.WARNING;
             case ERROR -> Level.SEVERE;
-            case CRITICAL -> Critical.LEVEL;
+            case CRITICAL -> CriticalLog.LEVEL;
         };
     }
 

@@ -120,7 +120,7 @@ final class LineLayout {
 
     static String levelName(Level level) {
         int value = level.intValue();
-        if (value >= Critical.LEVEL.intValue()) {
+        if (value >= CriticalLog.LEVEL.intValue()) {
             return "CRITICAL";
         }
         if (value >= Level.SEVERE.intValue()) {

@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
 final class LogQueue extends Handler {
 
     /// The longest time for which a blocked sink may delay the exit of the process.
-    private static final Duration LONGEST_FAREWELL = Duration.ofSeconds(1);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int LINES_KEPT = 50;
-    private static final int LONGEST_KEPT = 1000;
+    private static final int MAX_KEPT_LENGTH = 1000;
 
-    private record Entry(LogRecord record, String message, String threadName) {}
+    private record QueuedRecord(LogRecord record, String message, String threadName) {}
 
     /// The format and the destination of log lines, which a reload replaces together.
-    private record Output(LogSettings settings, LineLayout layout, LogSink sink) {}
+    private record LogOutput(LogSettings settings, LineLayout layout, LogSink sink) {}
 
     private final Object lock = new Object();
-    private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
+    private final ArrayDeque<QueuedRecord> waiting = new ArrayDeque<>();
     private final ArrayDeque<String> last = new ArrayDeque<>();
     private final SimpleFormatter formatter = new SimpleFormatter();
     private final Thread writer = new Thread(this::writeAll, "log");
-    private Output output;
+    private LogOutput output;
     private @Nullable LogSink retired;
     private boolean closing;
     private boolean writing;
@@ -40,7 +40,7 @@ final class LogQueue extends Handler {
     private long lostReported;
 
     LogQueue(LogSettings settings, LogSink sink) {
-        this.output = new Output(settings, new LineLayout(settings), sink);
+        this.output = new LogOutput(settings, new LineLayout(settings), sink);
         setLevel(Level.ALL);
         writer.setDaemon(true);
     }
@@ -54,7 +54,7 @@ final class LogQueue extends Handler {
             if (!output.sink().equals(sink)) {
                 retired = output.sink();
             }
-            output = new Output(settings, new LineLayout(settings), sink);
+            output = new LogOutput(settings, new LineLayout(settings), sink);
             lock.notifyAll();
         }
     }
@@ -77,7 +77,7 @@ final class LogQueue extends Handler {
             if (last.size() == LINES_KEPT) {
                 last.removeFirst();
             }
-            last.add(line.substring(0, Math.min(line.length(), LONGEST_KEPT)));
+            last.add(line.substring(0, Math.min(line.length(), MAX_KEPT_LENGTH)));
         }
     }
 
@@ -103,7 +103,8 @@ final class LogQueue extends Handler {
         synchronized (lock) {
             settings = output.settings();
         }
-        Entry entry = new Entry(record, text(record, settings), Thread.currentThread().getName());
+        QueuedRecord entry =
+                new QueuedRecord(record, text(record, settings), Thread.currentThread().getName());
         synchronized (lock) {
             if (closing || waiting.size() >= settings.maximumQueued()) {
                 lost++;
@@ -133,8 +134,8 @@ final class LogQueue extends Handler {
 
     private void writeAll() {
         while (true) {
-            Entry entry;
-            Output to;
+            QueuedRecord entry;
+            LogOutput to;
             LogSink old;
             long unreported;
             synchronized (lock) {
@@ -164,7 +165,7 @@ final class LogQueue extends Handler {
         }
     }
 
-    private void write(Entry entry, Output to, long unreported) {
+    private void write(QueuedRecord entry, LogOutput to, long unreported) {
         try {
             String line = to.layout().line(entry.record(), entry.message(), entry.threadName());
             remember(line);
@@ -205,7 +206,7 @@ final class LogQueue extends Handler {
         // The sink does not buffer lines, so there is nothing to flush.
     }
 
-    /// Writes the queued records, waiting for at most [#LONGEST_FAREWELL].
+    /// Writes the queued records, waiting for at most [#FLUSH_TIMEOUT].
     @Override
     public void close() {
         synchronized (lock) {
@@ -213,7 +214,7 @@ final class LogQueue extends Handler {
             lock.notifyAll();
         }
         try {
-            writer.join(LONGEST_FAREWELL);
+            writer.join(FLUSH_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// `ioctl` are written as text for the reader of the pipe to evaluate. The machine is never reset.
 public final class PipeWatchdog implements WatchdogDevice {
 
-    private static final String SIGN_OF_LIFE = "1";
+    private static final String KEEP_ALIVE = "1";
     private static final String MAGIC_CLOSE = "V";
 
     private final Path path;
@@ -60,7 +60,7 @@ public final class PipeWatchdog implements WatchdogDevice {
 
     @Override
     public boolean keepAlive() {
-        return write(SIGN_OF_LIFE);
+        return write(KEEP_ALIVE);
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class PosixKill {
                             ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
     /// The result of sending a signal.
-    public enum Sent {
+    public enum SignalResult {
         DELIVERED,
         NO_SUCH_PROCESS,
         NOT_PERMITTED
@@ -38,7 +38,7 @@ public final class PosixKill {
     private PosixKill() {}
 
     /// Sends a signal to one process.
-    public static Sent signal(long pid, int signal) {
+    public static SignalResult signal(long pid, int signal) {
         if (pid <= 1) {
             throw new IllegalArgumentException("not a process to signal: " + pid);
         }
@@ -46,23 +46,23 @@ public final class PosixKill {
     }
 
     /// Sends a signal to every process of a process group.
-    public static Sent signalGroup(long group, int signal) {
+    public static SignalResult signalGroup(long group, int signal) {
         if (group <= 1) {
             throw new IllegalArgumentException("not a process group to signal: " + group);
         }
         return send((int) -group, signal);
     }
 
-    private static Sent send(int target, int signal) {
+    private static SignalResult send(int target, int signal) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = PosixCalls.state(arena);
             int result = (int) KILL.invokeExact(state, target, signal);
             if (result == 0) {
-                return Sent.DELIVERED;
+                return SignalResult.DELIVERED;
             }
             return PosixCalls.errno(state) == NO_SUCH_PROCESS
-                    ? Sent.NO_SUCH_PROCESS
-                    : Sent.NOT_PERMITTED;
+                    ? SignalResult.NO_SUCH_PROCESS
+                    : SignalResult.NOT_PERMITTED;
         } catch (Throwable failure) {
             throw PosixCalls.impossible(failure);
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// directory. The process ID and the working directory do not change.
 public final class Privileges {
 
-    private static final String USUAL_OWNER = "postgres";
+    private static final String DEFAULT_OWNER = "postgres";
     private static final int ROOT = 0;
 
     /// This field is static because the user is a property of the whole process. It is set only
@@ -26,15 +26,15 @@ public final class Privileges {
     private static final AtomicReference<@Nullable UnixUser> CHANGED_TO = new AtomicReference<>();
 
     /// The result of dropping root privileges.
-    public sealed interface Result {}
+    public sealed interface DropResult {}
 
     /// The process was not running as root.
-    public record NotRoot() implements Result {}
+    public record NotRoot() implements DropResult {}
 
-    public record Dropped(UnixUser owner) implements Result {}
+    public record Dropped(UnixUser owner) implements DropResult {}
 
     /// @param reason a message that tells the operator what is wrong and how to fix it.
-    public record Refused(String reason) implements Result {}
+    public record Refused(String reason) implements DropResult {}
 
     /// Aborts the procedure at the first problem. It is never thrown to a caller of this class.
     private static final class RefusedException extends Exception {
@@ -49,7 +49,7 @@ public final class Privileges {
 
     /// If the process runs as root, switches to the owner of the data directory, and creates the
     /// directory if it is missing.
-    public static Result dropFor(Path dataDirectory) {
+    public static DropResult dropFor(Path dataDirectory) {
         try {
             if (ProcessStatus.self().effectiveUid() != ROOT) {
                 return new NotRoot();
@@ -73,7 +73,7 @@ public final class Privileges {
                 : String.valueOf(e.getMessage());
     }
 
-    private static Result dropped(Path directory) throws IOException, RefusedException {
+    private static DropResult dropped(Path directory) throws IOException, RefusedException {
         Path existing = nearestExisting(directory);
         boolean there = existing.equals(directory);
         if (there && !Files.isDirectory(directory)) {
@@ -85,7 +85,7 @@ public final class Privileges {
                             + directory
                             + ", which belongs to root and is not empty, expected the owner of"
                             + " PostgreSQL, which refuses to run as root; cure: chown -R "
-                            + USUAL_OWNER
+                            + DEFAULT_OWNER
                             + " "
                             + directory);
         }
@@ -118,19 +118,19 @@ public final class Privileges {
                                 + ", which belongs to the unknown user id "
                                 + uid
                                 + ", expected a user of this machine; cure: chown "
-                                + USUAL_OWNER
+                                + DEFAULT_OWNER
                                 + " "
                                 + existing);
             }
             return user;
         }
-        UnixUser usual = UnixUser.byName(USUAL_OWNER);
+        UnixUser usual = UnixUser.byName(DEFAULT_OWNER);
         if (usual == null) {
             throw new RefusedException(
                     "found "
                             + existing
                             + ", which belongs to root, and no user '"
-                            + USUAL_OWNER
+                            + DEFAULT_OWNER
                             + "', expected a user to run PostgreSQL as, which refuses to run as"
                             + " root; cure: install the PostgreSQL package, which creates the"
                             + " user, or chown the directory to another user");

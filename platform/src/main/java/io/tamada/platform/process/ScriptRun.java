@@ -60,18 +60,18 @@ public final class ScriptRun {
                 if (c != '\n' && line.length() < LOGGED_CHARACTERS) {
                     line.append((char) c);
                 } else if (c == '\n') {
-                    lines = say(lines, line);
+                    lines = logLine(lines, line);
                 }
             }
             if (!line.isEmpty()) {
-                say(lines, line);
+                logLine(lines, line);
             }
         } catch (IOException ended) {
             LOG.debug("The output of {} has ended: {}", name, ended.getMessage());
         }
     }
 
-    private int say(int lines, StringBuilder line) {
+    private int logLine(int lines, StringBuilder line) {
         if (lines < LOGGED_LINES) {
             LOG.info("{}: {}", name, line);
         } else if (lines == LOGGED_LINES) {

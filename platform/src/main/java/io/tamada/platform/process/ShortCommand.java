@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs a system command to completion, on behalf of a command that an operator has entered.
 public final class ShortCommand {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private ShortCommand() {}
 
@@ -36,7 +36,7 @@ public final class ShortCommand {
             } catch (IOException endedEarly) {
                 // The process exited early. Its exit code and output are checked below.
             }
-            if (!process.waitFor(PATIENCE) || process.exitValue() != 0) {
+            if (!process.waitFor(TIMEOUT) || process.exitValue() != 0) {
                 process.destroyForcibly();
                 throw new IOException(String.join(" ", line) + ": " + Tool.lastLines(output));
             }

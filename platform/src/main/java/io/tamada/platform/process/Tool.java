@@ -32,7 +32,7 @@ public final class Tool {
     /// @param exitCode the exit code, or 128 plus the signal number if a signal terminated the
     ///     program.
     /// @param lastLines the last lines of the output, for use in messages.
-    public record Result(int exitCode, String lastLines) {
+    public record ToolResult(int exitCode, String lastLines) {
         public boolean succeeded() {
             return exitCode == 0;
         }
@@ -77,8 +77,8 @@ public final class Tool {
         return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    public Result result() throws IOException {
-        return new Result(process.exitValue(), lastLines(output));
+    public ToolResult result() throws IOException {
+        return new ToolResult(process.exitValue(), lastLines(output));
     }
 
     /// Kills the program and its children immediately.

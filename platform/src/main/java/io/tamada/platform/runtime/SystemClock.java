@@ -25,6 +25,6 @@ public final class SystemClock implements TimeSource {
 
     @Override
     public String wallTime() {
-        return WrittenMoment.of(OffsetDateTime.now(ZoneOffset.UTC));
+        return IsoTimestamp.of(OffsetDateTime.now(ZoneOffset.UTC));
     }
 }

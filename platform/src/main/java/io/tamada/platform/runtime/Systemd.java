@@ -28,17 +28,17 @@ public final class Systemd {
 
     /// Reports that the agent is ready and handles signals.
     public void ready() {
-        tell("READY=1");
+        send("READY=1");
     }
 
     /// Reports that the settings are being reloaded. A call of [#ready()] must follow.
     public void reloading() {
         // `System.nanoTime` reads `CLOCK_MONOTONIC`, which is the clock that systemd expects.
         long now = TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
-        tell("RELOADING=1\nMONOTONIC_USEC=" + now);
+        send("RELOADING=1\nMONOTONIC_USEC=" + now);
     }
 
-    private void tell(String state) {
+    private void send(String state) {
         if (socket == null) {
             return;
         }

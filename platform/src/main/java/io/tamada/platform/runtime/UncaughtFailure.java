@@ -1,7 +1,7 @@
 package io.tamada.platform.runtime;
 
 import io.tamada.platform.log.AgentLog;
-import io.tamada.platform.log.Critical;
+import io.tamada.platform.log.CriticalLog;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class UncaughtFailure {
     /// This is the exit code that `-XX:+ExitOnOutOfMemoryError` uses.
     public static final int EXIT_CODE = 3;
 
-    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private UncaughtFailure() {}
 
@@ -37,14 +37,14 @@ public final class UncaughtFailure {
             String text =
                     "thread " + Thread.currentThread().getName() + " has died: " + trace(failure);
             Thread words =
-                    Thread.ofPlatform().name("last-words").daemon().unstarted(() -> tell(text));
+                    Thread.ofPlatform().name("last-words").daemon().unstarted(() -> report(text));
             try {
                 words.start();
             } catch (OutOfMemoryError noThread) {
-                tell(text);
+                report(text);
             }
             // The wait is bounded, because the write blocks if nothing reads the output.
-            words.join(LAST_WORDS);
+            words.join(FLUSH_TIMEOUT);
         } catch (InterruptedException asked) {
             Thread.currentThread().interrupt();
         } finally {
@@ -59,15 +59,15 @@ public final class UncaughtFailure {
         return text.toString().stripTrailing();
     }
 
-    private static void tell(String text) {
+    private static void report(String text) {
         AgentLog log = AgentLog.installed();
-        String sentence = "the agent ends at once; PostgreSQL runs on until its deadline: " + text;
+        String message = "the agent ends at once; PostgreSQL runs on until its deadline: " + text;
         if (log != null) {
-            Critical.say(UncaughtFailure.class, sentence);
+            CriticalLog.log(UncaughtFailure.class, message);
             log.close();
         }
         if (log == null || log.queueSize() > 0) {
-            System.err.println(sentence);
+            System.err.println(message);
         }
     }
 }

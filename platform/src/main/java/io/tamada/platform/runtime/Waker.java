@@ -15,8 +15,8 @@ public final class Waker {
 
     /// Requests a wake-up within the given delay, for an event that is not urgent. A cycle that
     /// starts earlier for another reason also satisfies the request.
-    public synchronized void wakeWithin(Duration patience) {
-        long due = System.nanoTime() + patience.toNanos();
+    public synchronized void wakeWithin(Duration timeout) {
+        long due = System.nanoTime() + timeout.toNanos();
         if (!isCalled || due - dueNanos < 0) {
             isCalled = true;
             dueNanos = due;

@@ -1,7 +1,7 @@
 package io.tamada.platform.settings;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.SynchronousMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -565,7 +565,7 @@ public final class ClusterSettings {
 
     public static final SettingDefinition<Duration> REJOIN_TIMEOUT =
             CATALOG.declare("tamada.rejoin_patience", SettingType.POSITIVE_DURATION)
-                    .withDefault(DEFAULTS.rejoin().patience())
+                    .withDefault(DEFAULTS.rejoin().progressTimeout())
                     .describedAs(
                             """
                             Sets how long a start, a clone, a rewind or the receipt of WAL may make
@@ -637,10 +637,10 @@ public final class ClusterSettings {
                     .withDefault(DEFAULTS.pooling().enabled())
                     .describedAs("Runs [PgBouncer](pooling.md) on every node.");
 
-    public static final SettingDefinition<PoolingSettings.Mode> POOL_MODE =
+    public static final SettingDefinition<ClusterPoolingSettings.PoolMode> POOL_MODE =
             CATALOG.declare(
                             "tamada.pooling.pool_mode",
-                            SettingType.choice(PoolingSettings.Mode.class))
+                            SettingType.choice(ClusterPoolingSettings.PoolMode.class))
                     .withDefault(DEFAULTS.pooling().mode())
                     .describedAs(
                             """

@@ -150,7 +150,7 @@ public sealed interface SettingType<T> {
         }
 
         /// Returns the first word for a value.
-        public String word(Object value) {
+        public String label(Object value) {
             return words.entrySet().stream()
                     .filter(entry -> entry.getValue().equals(value))
                     .map(Map.Entry::getKey)

@@ -1,6 +1,6 @@
 package io.tamada.platform.supervision;
 
-import io.tamada.platform.os.Output;
+import io.tamada.platform.os.OutputFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ final class SupervisedOutput {
 
     /// The file can be truncated safely, because the process writes in append mode.
     void limit() throws IOException {
-        Output.limit(file, LIMIT_BYTES);
+        OutputFile.limit(file, LIMIT_BYTES);
     }
 
     /// Returns the last lines of the current run.

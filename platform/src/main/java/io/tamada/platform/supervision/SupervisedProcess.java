@@ -131,7 +131,7 @@ public final class SupervisedProcess implements AutoCloseable {
 
     void signal(int signal) {
         if (isAlive()) {
-            PosixKill.Sent _ = PosixKill.signal(handle.pid(), signal);
+            PosixKill.SignalResult _ = PosixKill.signal(handle.pid(), signal);
         }
     }
 

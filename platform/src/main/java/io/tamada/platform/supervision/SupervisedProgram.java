@@ -32,7 +32,7 @@ public interface SupervisedProgram {
     /// @return the reason why the process must be restarted, or null if it can keep running.
     /// @throws IOException with a message for the operator, for a problem that a restart would not
     ///     fix.
-    @Nullable String look(@Nullable SupervisedProcess running)
+    @Nullable String check(@Nullable SupervisedProcess running)
             throws IOException, InterruptedException;
 
     /// Is called before SIGTERM is sent to the process.

@@ -16,19 +16,19 @@ public final class Supervisor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-    private static final Duration ROUND = Duration.ofSeconds(1);
-    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
 
     /// After a process has run for this long, its exit does not count as a failed start.
-    private static final Duration LIVED = Duration.ofMinutes(1);
+    private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
     /// The timeout is long enough for etcd, which first completes the requests in progress.
-    private static final Duration STOPS_WITHIN = Duration.ofSeconds(15);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private enum Wanted {
+    private enum DesiredState {
         /// No state has been requested yet, so an adopted process is left alone.
         AS_FOUND,
         RUNNING,
@@ -42,14 +42,14 @@ public final class Supervisor implements AutoCloseable {
     private final Duration round;
     private final Thread thread;
 
-    private Wanted wanted = Wanted.AS_FOUND;
+    private DesiredState wanted = DesiredState.AS_FOUND;
     private @Nullable SupervisedProcess process;
     private boolean starting;
     private boolean closed;
-    private @Nullable String complaint;
+    private @Nullable String lastError;
 
     /// The delay before the next start if a start fails.
-    private Duration pause = SHORTEST_PAUSE;
+    private Duration pause = MIN_RETRY_DELAY;
 
     private long notBeforeNanos = System.nanoTime();
     private long startedNanos;
@@ -57,7 +57,7 @@ public final class Supervisor implements AutoCloseable {
     /// @param output the file that receives the program's output. The program runs in that file's
     ///     directory.
     public Supervisor(SupervisedProgram program, Path output) {
-        this(program, output, ROUND);
+        this(program, output, POLL_INTERVAL);
     }
 
     Supervisor(SupervisedProgram program, Path output, Duration round) {
@@ -87,15 +87,15 @@ public final class Supervisor implements AutoCloseable {
 
     /// Keeps the program running from now on.
     public void keepRunning() {
-        want(Wanted.RUNNING);
+        want(DesiredState.RUNNING);
     }
 
     /// Stops the process, and does not start it again until [#keepRunning] is called.
     public void stop() {
-        want(Wanted.STOPPED);
+        want(DesiredState.STOPPED);
     }
 
-    private synchronized void want(Wanted next) {
+    private synchronized void want(DesiredState next) {
         if (wanted != next) {
             wanted = next;
             hurry();
@@ -105,7 +105,7 @@ public final class Supervisor implements AutoCloseable {
     /// Works like [#stop], and waits for the process to exit.
     ///
     /// @return whether the process has exited.
-    public synchronized boolean stopWithin(Duration timeout) throws InterruptedException {
+    public synchronized boolean stopWithTimeout(Duration timeout) throws InterruptedException {
         stop();
         long end = System.nanoTime() + timeout.toNanos();
         while (!hasStopped() && end - System.nanoTime() > 0) {
@@ -116,12 +116,12 @@ public final class Supervisor implements AutoCloseable {
 
     /// Returns whether the process has exited and will not be restarted automatically.
     public synchronized boolean hasStopped() {
-        return wanted == Wanted.STOPPED && process == null && !starting;
+        return wanted == DesiredState.STOPPED && process == null && !starting;
     }
 
     /// Resets the backoff, so that the next start is not delayed by an earlier failure.
     public synchronized void hurry() {
-        pause = SHORTEST_PAUSE;
+        pause = MIN_RETRY_DELAY;
         notBeforeNanos = System.nanoTime();
         notifyAll();
     }
@@ -137,24 +137,24 @@ public final class Supervisor implements AutoCloseable {
 
     /// Returns whether the latest request was [#keepRunning].
     public synchronized boolean isWanted() {
-        return wanted == Wanted.RUNNING;
+        return wanted == DesiredState.RUNNING;
     }
 
     /// Returns the last error, or null if no problem is known.
-    public synchronized @Nullable String complaint() {
-        return complaint;
+    public synchronized @Nullable String lastError() {
+        return lastError;
     }
 
     /// Records an error, and logs it unless it repeats the last one.
-    public synchronized void complain(String what) {
-        if (!what.equals(complaint)) {
+    public synchronized void recordError(String what) {
+        if (!what.equals(lastError)) {
             LOG.warn("{}: {}", name, what);
-            complaint = what;
+            lastError = what;
         }
     }
 
-    public synchronized void clearComplaint() {
-        complaint = null;
+    public synchronized void clearLastError() {
+        lastError = null;
     }
 
     private void run() {
@@ -179,7 +179,7 @@ public final class Supervisor implements AutoCloseable {
             } catch (InterruptedException closing) {
                 // The next iteration checks `closed`. Any other interrupt is ignored.
             } catch (IOException failure) {
-                complain(FileFailure.text(failure));
+                recordError(FileFailure.text(failure));
             } catch (RuntimeException bug) {
                 LOG.error("looking after {} has failed and goes on", name, bug);
             }
@@ -192,7 +192,7 @@ public final class Supervisor implements AutoCloseable {
 
     private void round() throws IOException, InterruptedException {
         SupervisedProcess running;
-        Wanted now;
+        DesiredState now;
         synchronized (this) {
             running = process;
             now = wanted;
@@ -204,7 +204,7 @@ public final class Supervisor implements AutoCloseable {
         if (running != null) {
             output.limit();
         }
-        String why = program.look(running);
+        String why = program.check(running);
         switch (now) {
             case AS_FOUND -> {}
             case STOPPED -> {
@@ -214,7 +214,7 @@ public final class Supervisor implements AutoCloseable {
             }
             case RUNNING -> {
                 if (running != null && why == null) {
-                    clearComplaint();
+                    clearLastError();
                     return;
                 }
                 if (running != null) {
@@ -239,10 +239,10 @@ public final class Supervisor implements AutoCloseable {
         LOG.warn("{} has ended by itself: {}", name, words);
         synchronized (this) {
             process = null;
-            complaint = words;
-            boolean hasLived = System.nanoTime() - startedNanos > LIVED.toNanos();
+            lastError = words;
+            boolean hasLived = System.nanoTime() - startedNanos > STABLE_AFTER.toNanos();
             if (hasLived) {
-                pause = SHORTEST_PAUSE;
+                pause = MIN_RETRY_DELAY;
             }
             waitLonger();
             notifyAll();
@@ -254,12 +254,12 @@ public final class Supervisor implements AutoCloseable {
     private synchronized void waitLonger() {
         notBeforeNanos = System.nanoTime() + pause.toNanos();
         Duration doubled = pause.multipliedBy(2);
-        pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
+        pause = doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
     }
 
     private void launch() throws IOException, InterruptedException {
         synchronized (this) {
-            if (wanted != Wanted.RUNNING || System.nanoTime() - notBeforeNanos < 0) {
+            if (wanted != DesiredState.RUNNING || System.nanoTime() - notBeforeNanos < 0) {
                 return;
             }
             starting = true;
@@ -282,7 +282,7 @@ public final class Supervisor implements AutoCloseable {
                 if (started != null) {
                     process = started;
                     startedNanos = System.nanoTime();
-                    complaint = null;
+                    lastError = null;
                 }
                 notifyAll();
             }
@@ -293,18 +293,18 @@ public final class Supervisor implements AutoCloseable {
     private boolean end(SupervisedProcess running) throws InterruptedException {
         program.beforeStop(running);
         running.signal(PosixKill.SIGTERM);
-        if (!running.awaitExit(STOPS_WITHIN)) {
+        if (!running.awaitExit(STOP_TIMEOUT)) {
             LOG.warn("{} does not stop, and is killed", name);
             running.signal(PosixKill.SIGKILL);
-            if (!running.awaitExit(STOPS_WITHIN)) {
-                complain("it does not end: its disk does not answer");
+            if (!running.awaitExit(STOP_TIMEOUT)) {
+                recordError("it does not end: its disk does not answer");
                 return false;
             }
         }
         LOG.info("{} has stopped", name);
         synchronized (this) {
             process = null;
-            complaint = null;
+            lastError = null;
             notifyAll();
         }
         running.close();
@@ -320,7 +320,7 @@ public final class Supervisor implements AutoCloseable {
         }
         thread.interrupt();
         try {
-            thread.join(CLOSE_WITHIN);
+            thread.join(CLOSE_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

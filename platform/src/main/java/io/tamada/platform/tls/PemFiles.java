@@ -66,11 +66,11 @@ public final class PemFiles {
     }
 
     /// Returns trust managers that trust only the CA certificates in the file.
-    public static TrustManager[] trust(Path authorityFile) throws TlsFileException {
+    public static TrustManager[] trust(Path caFile) throws TlsFileException {
         try {
             KeyStore store = emptyStore();
             int number = 0;
-            for (X509Certificate authority : certificates(authorityFile)) {
+            for (X509Certificate authority : certificates(caFile)) {
                 store.setCertificateEntry("authority-" + number++, authority);
             }
             TrustManagerFactory factory =
@@ -78,7 +78,7 @@ public final class PemFiles {
             factory.init(store);
             return factory.getTrustManagers();
         } catch (GeneralSecurityException | IOException unfit) {
-            throw new TlsFileException(authorityFile + ": " + unfit.getMessage());
+            throw new TlsFileException(caFile + ": " + unfit.getMessage());
         }
     }
 

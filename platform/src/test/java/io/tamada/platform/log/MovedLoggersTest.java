@@ -11,7 +11,7 @@ class MovedLoggersTest {
     void theNameOfAClassInAnEarlierReleaseSelectsThatClass() {
         assertThat(MovedLoggers.namesOf("io.tamada.agent.postgres.Rewind"))
                 .containsExactly(
-                        "io.tamada.agent.postgres.Rewind", "io.tamada.postgres.copy.Rewind");
+                        "io.tamada.agent.postgres.Rewind", "io.tamada.postgres.copy.PgRewind");
         assertThat(MovedLoggers.namesOf("io.tamada.agent.pooler.Pool"))
                 .containsExactly("io.tamada.agent.pooler.Pool", "io.tamada.features.pooler.Pool");
     }
@@ -20,7 +20,7 @@ class MovedLoggersTest {
     void theNameOfAPackageSelectsEverythingThatWasInIt() {
         assertThat(MovedLoggers.namesOf("io.tamada.agent.postgres"))
                 .startsWith("io.tamada.agent.postgres", "io.tamada.postgres")
-                .doesNotContain("io.tamada.postgres.copy.Rewind", "io.tamada.features.pooler");
+                .doesNotContain("io.tamada.postgres.copy.PgRewind", "io.tamada.features.pooler");
         assertThat(MovedLoggers.namesOf("io.tamada.agent"))
                 .contains(
                         "io.tamada.postgres",

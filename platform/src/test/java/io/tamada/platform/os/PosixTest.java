@@ -17,12 +17,12 @@ class PosixTest {
         try (PosixPidfd descriptor = Objects.requireNonNull(PosixPidfd.open(sleeper.pid()))) {
             assertThat(descriptor.awaitExit(Duration.ofMillis(1))).isFalse();
             assertThat(PosixKill.signal(sleeper.pid(), PosixKill.SIGTERM))
-                    .isEqualTo(PosixKill.Sent.DELIVERED);
+                    .isEqualTo(PosixKill.SignalResult.DELIVERED);
             assertThat(descriptor.awaitExit(Duration.ofSeconds(5))).isTrue();
         }
         assertThat(sleeper.waitFor()).isEqualTo(128 + PosixKill.SIGTERM);
         assertThat(PosixKill.signal(sleeper.pid(), PosixKill.SIGTERM))
-                .isEqualTo(PosixKill.Sent.NO_SUCH_PROCESS);
+                .isEqualTo(PosixKill.SignalResult.NO_SUCH_PROCESS);
         assertThat(PosixPidfd.open(sleeper.pid())).isNull();
     }
 

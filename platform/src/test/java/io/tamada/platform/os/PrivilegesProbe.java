@@ -26,7 +26,7 @@ final class PrivilegesProbe {
                         });
         bystander.start();
         String directoryBefore = Path.of("").toAbsolutePath().toString();
-        Privileges.Result result = Privileges.dropFor(Path.of(arguments[0]));
+        Privileges.DropResult result = Privileges.dropFor(Path.of(arguments[0]));
         switch (result) {
             case Privileges.NotRoot() -> System.out.println("not root");
             case Privileges.Refused(String reason) -> System.out.println("refused " + reason);

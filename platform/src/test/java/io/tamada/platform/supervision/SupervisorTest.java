@@ -34,7 +34,7 @@ final class SupervisorTest {
 
     @TempDir private Path directory = Path.of("");
     private Script script = new Script(Path.of(""));
-    private Supervisor companion = new Supervisor(script, Path.of("output"), ROUND);
+    private Supervisor supervisor = new Supervisor(script, Path.of("output"), ROUND);
 
     /// A program as small as one can be: one file of configuration, which it reads again.
     private static final class Script implements SupervisedProgram {
@@ -80,7 +80,7 @@ final class SupervisorTest {
         }
 
         @Override
-        public @Nullable String look(@Nullable SupervisedProcess running) throws IOException {
+        public @Nullable String check(@Nullable SupervisedProcess running) throws IOException {
             String why = whyRestart;
             whyRestart = null;
             if (running != null && write()) {
@@ -93,14 +93,14 @@ final class SupervisorTest {
     @BeforeEach
     void begin() throws IOException {
         script = new Script(Files.writeString(directory.resolve("script.sh"), SCRIPT));
-        companion = new Supervisor(script, output(), ROUND);
-        companion.start();
+        supervisor = new Supervisor(script, output(), ROUND);
+        supervisor.start();
     }
 
     @AfterEach
     void end() throws InterruptedException {
-        assertThat(companion.stopWithin(WITHIN)).isTrue();
-        companion.close();
+        assertThat(supervisor.stopWithTimeout(WITHIN)).isTrue();
+        supervisor.close();
     }
 
     private Path output() {
@@ -131,14 +131,14 @@ final class SupervisorTest {
 
     @Test
     void itRunsWhenItIsWantedReadsNewSettingsAndStops() throws Exception {
-        assertThat(companion.isRunning()).isFalse();
-        companion.keepRunning();
+        assertThat(supervisor.isRunning()).isFalse();
+        supervisor.keepRunning();
         await("a start", () -> printed().contains("started one"));
         script.settings = "two";
         await("a reload", () -> printed().contains("reloaded two"));
         script.whyRestart = "its port has changed";
         await("a new start", () -> printed().contains("started two"));
-        assertThat(companion.stopWithin(WITHIN)).isTrue();
+        assertThat(supervisor.stopWithTimeout(WITHIN)).isTrue();
         assertThat(printed())
                 .containsExactly(
                         "started one", "reloaded two", "stopped", "started two", "stopped");
@@ -147,20 +147,20 @@ final class SupervisorTest {
 
     @Test
     void itOutlivesTheAgentAndTheNextOneGoesOnWithIt() throws Exception {
-        companion.keepRunning();
+        supervisor.keepRunning();
         await("a start", () -> printed().contains("started one"));
         long pid = pid();
-        companion.close();
+        supervisor.close();
 
-        companion = new Supervisor(script, output(), ROUND);
-        companion.start();
-        assertThat(companion.isRunning()).isTrue();
-        companion.keepRunning();
+        supervisor = new Supervisor(script, output(), ROUND);
+        supervisor.start();
+        assertThat(supervisor.isRunning()).isTrue();
+        supervisor.keepRunning();
         script.settings = "two";
         await("a reload", () -> printed().contains("reloaded two"));
         assertThat(pid()).as("the same process").isEqualTo(pid);
 
-        PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+        PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
         await("a new start", () -> printed().contains("started two"));
         assertThat(pid()).isNotIn(0L, pid);
     }
@@ -168,20 +168,20 @@ final class SupervisorTest {
     @Test
     void whatKeepsItFromRunningIsSaidAndTriedAgain() throws Exception {
         script.settings = null;
-        companion.keepRunning();
-        await("why", () -> "the settings are unknown".equals(companion.complaint()));
+        supervisor.keepRunning();
+        await("why", () -> "the settings are unknown".equals(supervisor.lastError()));
         script.settings = "";
-        companion.hurry();
-        await("its last words", () -> "no settings".equals(companion.complaint()));
+        supervisor.hurry();
+        await("its last words", () -> "no settings".equals(supervisor.lastError()));
         await("a second try", () -> printed().stream().filter("no settings"::equals).count() > 1);
         script.settings = "three";
         await("a start", () -> printed().contains("started three"));
-        await("no complaint", () -> companion.complaint() == null);
+        await("no complaint", () -> supervisor.lastError() == null);
     }
 
     @Test
     void itsOutputDoesNotGrowForEver() throws Exception {
-        companion.keepRunning();
+        supervisor.keepRunning();
         await("a start", () -> printed().contains("started one"));
         Files.write(output(), new byte[(16 << 20) + 1]);
         await("an empty file", () -> output().toFile().length() == 0);

@@ -1,9 +1,9 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,9 +29,9 @@ public final class AccessFiles {
     private static final String ADMITTED = "# the bootstrap of this cluster is under way";
     private static final String ADMITTED_END = "# end of the bootstrap";
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
 
-    AccessFiles(PostgresSettings settings) {
+    AccessFiles(InstanceSettings settings) {
         this.settings = settings;
     }
 
@@ -40,12 +40,15 @@ public final class AccessFiles {
     /// @return whether anything has changed.
     boolean write(
             ServerParameters parameters,
-            PostgresPart dynamic,
-            ClientGate gate,
+            PostgresSection dynamic,
+            ClientAdmission admission,
             @Nullable String passwordless)
             throws IOException {
         String file = parameters.all().get("hba_file");
-        boolean changed = gate == ClientGate.SHUT ? shut(file, dynamic) : open(file, dynamic);
+        boolean changed =
+                admission == ClientAdmission.SHUT
+                        ? blockConnections(file, dynamic)
+                        : open(file, dynamic);
         changed |=
                 lines(
                         parameters.all().get("ident_file"),
@@ -76,7 +79,7 @@ public final class AccessFiles {
                         + "\n");
     }
 
-    private boolean open(@Nullable String file, PostgresPart dynamic) throws IOException {
+    private boolean open(@Nullable String file, PostgresSection dynamic) throws IOException {
         Path path = settings.configFiles().resolve(HBA);
         Path aside = path.resolveSibling(ASIDE);
         String kept = DurableFiles.readOrNull(aside);
@@ -87,7 +90,8 @@ public final class AccessFiles {
 
     /// The users' file is put aside and comes back when the gate opens. A file of another name is
     /// not touched; rules that need the gate do without it then.
-    private boolean shut(@Nullable String file, PostgresPart dynamic) throws IOException {
+    private boolean blockConnections(@Nullable String file, PostgresSection dynamic)
+            throws IOException {
         Path path = settings.configFiles().resolve(HBA);
         if (file != null && !Path.of(file).equals(path)) {
             return false;
@@ -104,7 +108,7 @@ public final class AccessFiles {
                 path,
                 HEADER
                         + AgentHbaLine.of(settings.roles().superuser())
-                        + GatedHba.of(
+                        + BlockingHba.of(
                                 whole == null ? "" : whole,
                                 settings.ownRoles(),
                                 List.copyOf(settings.passwords().keySet())));
@@ -152,7 +156,7 @@ public final class AccessFiles {
 
     /// Lines for a pg_hba.conf that our own initdb, or a restored backup, has left, where no list
     /// replaces it.
-    public void appendAfterInitdb(PostgresPart dynamic, boolean isRestored) throws IOException {
+    public void appendAfterInitdb(PostgresSection dynamic, boolean isRestored) throws IOException {
         if (!settings.hba().isEmpty() || !dynamic.hba().isEmpty()) {
             return;
         }
@@ -186,7 +190,7 @@ public final class AccessFiles {
     /// where some are, or may be, kept in the old one.
     ///
     /// @param isRestored whether the cluster brings passwords along.
-    public String passwordMethod(PostgresPart dynamic, boolean isRestored) throws IOException {
+    public String passwordMethod(PostgresSection dynamic, boolean isRestored) throws IOException {
         String kept =
                 ServerParameters.of(settings, dynamic, Map.of())
                         .all()
@@ -201,7 +205,7 @@ public final class AccessFiles {
         return mayBeOld ? "md5" : SCRAM;
     }
 
-    private static String role(PostgresSettings.Role role) {
+    private static String role(InstanceSettings.DatabaseRole role) {
         return quotedName(role.name());
     }
 

@@ -1,6 +1,6 @@
 package io.tamada.postgres.config;
 
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 
 /// The line of `pg_hba.conf` by which the agent comes into its own server whatever the others say.
 /// It is for an address of this machine from which nobody else connects, so it stands first and
@@ -14,7 +14,7 @@ public final class AgentHbaLine {
 
     /// @return the whole line; empty for a superuser without a password, whom any user of this
     ///     machine could pretend to be.
-    static String of(Role superuser) {
+    static String of(DatabaseRole superuser) {
         // `md5` takes passwords that are kept either way.
         return superuser.password() == null
                 ? ""

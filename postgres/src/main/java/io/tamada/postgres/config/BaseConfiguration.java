@@ -1,7 +1,7 @@
 package io.tamada.postgres.config;
 
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +25,9 @@ final class BaseConfiguration {
             Pattern.compile(
                     "(?im)^[ \\t]*include[ \\t]*=?[ \\t]*'(\\./)?postgresql\\.base\\.conf'");
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
 
-    BaseConfiguration(PostgresSettings settings) {
+    BaseConfiguration(InstanceSettings settings) {
         this.settings = settings;
     }
 

@@ -1,10 +1,10 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,24 +19,24 @@ public final class ConfigurationCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationCheck.class);
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final DirectoryWatch directory;
-    private final ParameterCheck parameters;
+    private final ServerParameterCheck parameters;
 
     public ConfigurationCheck(
-            PostgresSettings settings, StateDirectory state, DirectoryWatch directory) {
+            InstanceSettings settings, StateDirectory state, DirectoryWatch directory) {
         this.settings = settings;
         this.directory = directory;
-        this.parameters = new ParameterCheck(settings, state, "configuration-check");
+        this.parameters = new ServerParameterCheck(settings, state, "configuration-check");
     }
 
-    private interface Question<T> {
-        T ask() throws IOException, InterruptedException;
+    private interface ConfigurationQuery<T> {
+        T query() throws IOException, InterruptedException;
     }
 
-    private static <T> T answer(Question<T> question, T unknown) {
+    private static <T> T answer(ConfigurationQuery<T> question, T unknown) {
         try {
-            return question.ask();
+            return question.query();
         } catch (IOException failure) {
             LOG.warn("The configuration cannot be checked: {}", failure.getMessage());
         } catch (InterruptedException _) {
@@ -50,7 +50,7 @@ public final class ConfigurationCheck {
     }
 
     /// The parameters that the server would not start with, each with its reason.
-    public SortedMap<String, String> refused(PostgresPart wanted) {
+    public SortedMap<String, String> refused(PostgresSection wanted) {
         return hasData()
                 ? answer(
                         () ->
@@ -61,11 +61,11 @@ public final class ConfigurationCheck {
     }
 
     /// Why no server would start with this, a sentence for each reason.
-    public List<String> whyNoStart(PostgresPart wanted) {
+    public List<String> whyNoStart(PostgresSection wanted) {
         return hasData()
                 ? answer(
                         () ->
-                                StartTrial.mistakes(
+                                StartTrial.errors(
                                         settings,
                                         settings.stateDirectory(),
                                         wanted,
@@ -75,7 +75,7 @@ public final class ConfigurationCheck {
     }
 
     /// What the data need and would not get, a sentence for each parameter.
-    public List<String> tooLittle(PostgresPart wanted) {
-        return answer(() -> DataNeeds.unmet(settings, wanted), List.of());
+    public List<String> tooLittle(PostgresSection wanted) {
+        return answer(() -> DataRequirements.unmet(settings, wanted), List.of());
     }
 }

@@ -1,10 +1,10 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,10 +42,10 @@ public final class ConfigurationFiles {
     /// The first version in which standbys keep failover slots.
     private static final int FAILOVER_SLOTS = 17;
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final AccessFiles access;
 
-    ConfigurationFiles(PostgresSettings settings) {
+    ConfigurationFiles(InstanceSettings settings) {
         this.settings = settings;
         this.access = new AccessFiles(settings);
     }
@@ -95,7 +95,7 @@ public final class ConfigurationFiles {
     /// @param passwordless a role that this machine lets in without a password; null for none.
     boolean write(
             ServerParameters parameters,
-            PostgresPart dynamic,
+            PostgresSection dynamic,
             Recovery recovery,
             @Nullable SynchronousFile synchronous,
             @Nullable String passwordless)
@@ -107,8 +107,9 @@ public final class ConfigurationFiles {
         DurableFiles.closeToOthers(main());
         changed |=
                 DurableFiles.rewrite(main(), mainText(parameters, dynamic.customConf(), recovery));
-        ClientGate gate = synchronous == null ? ClientGate.OPEN : synchronous.gate();
-        changed |= access.write(parameters, dynamic, gate, passwordless);
+        ClientAdmission admission =
+                synchronous == null ? ClientAdmission.OPEN : synchronous.admission();
+        changed |= access.write(parameters, dynamic, admission, passwordless);
         changed |= removeFromAlterSystem(recovery, synchronous != null);
         return changed;
     }
@@ -167,7 +168,7 @@ public final class ConfigurationFiles {
     }
 
     /// The version of the data, and so of the server that reads the files; zero for none.
-    static int major(PostgresSettings settings) throws IOException {
+    static int major(InstanceSettings settings) throws IOException {
         String version = DurableFiles.readOrNull(settings.dataDirectory().resolve("PG_VERSION"));
         String number = version == null ? "" : version.strip();
         return number.matches("[0-9]{2,4}") ? Integer.parseInt(number) : 0;
@@ -205,15 +206,15 @@ public final class ConfigurationFiles {
             return null;
         }
         String names = null;
-        ClientGate gate = ClientGate.OPEN;
+        ClientAdmission admission = ClientAdmission.OPEN;
         for (String line : text.lines().toList()) {
             String value = valueOf(line, "synchronous_standby_names");
             names = value == null ? names : value;
-            if (GatedHba.SHUT.equals(valueOf(line, GatedHba.PARAMETER))) {
-                gate = ClientGate.SHUT;
+            if (BlockingHba.BLOCKED.equals(valueOf(line, BlockingHba.PARAMETER))) {
+                admission = ClientAdmission.SHUT;
             }
         }
-        return names == null ? null : new SynchronousFile(names, gate);
+        return names == null ? null : new SynchronousFile(names, admission);
     }
 
     /// Null when the line, as this class or Patroni writes it, sets something else.

@@ -1,7 +1,7 @@
 package io.tamada.postgres.config;
 
 import io.tamada.core.postgres.Upstream;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class ConnInfo {
     ///     where it asks for none.
     static String forStandby(
             Upstream upstream,
-            Role role,
+            DatabaseRole role,
             @Nullable Path passfile,
             String applicationName,
             @Nullable String database) {
@@ -47,7 +47,10 @@ public final class ConnInfo {
     ///
     /// @param database for pg_rewind, which reads from a primary; null for a copy.
     public static String forTool(
-            Upstream server, Role role, @Nullable Path passfile, @Nullable String database) {
+            Upstream server,
+            DatabaseRole role,
+            @Nullable Path passfile,
+            @Nullable String database) {
         Map<String, String> words = words(server, role, passfile);
         // A command line is everybody's to read.
         words.remove(SECRET);
@@ -58,7 +61,8 @@ public final class ConnInfo {
         return format(words);
     }
 
-    private static Map<String, String> words(Upstream server, Role role, @Nullable Path passfile) {
+    private static Map<String, String> words(
+            Upstream server, DatabaseRole role, @Nullable Path passfile) {
         Map<String, String> words = new LinkedHashMap<>();
         words.put("user", role.name());
         if (passfile != null && role.password() != null) {

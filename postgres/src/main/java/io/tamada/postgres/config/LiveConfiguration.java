@@ -1,9 +1,9 @@
 package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.RemoteSource;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotName;
@@ -13,7 +13,7 @@ import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -36,19 +36,19 @@ public final class LiveConfiguration {
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
     /// What the server is to be.
-    public enum Part {
+    public enum ServerRole {
         PRIMARY,
         STANDBY
     }
 
     private final ConfigurationFiles files;
-    private final ParameterCheck check;
-    private final PostgresSettings settings;
+    private final ServerParameterCheck check;
+    private final InstanceSettings settings;
     private final DirectoryWatch directory;
     private final StateDirectory state;
     private final Supplier<Scripts> scripts;
-    private volatile PostgresPart dynamic = ClusterConfig.DEFAULTS.postgres();
-    private volatile ClusterConfig.Synchronous synchronous = ClusterConfig.Synchronous.OFF;
+    private volatile PostgresSection dynamic = ClusterConfig.DEFAULTS.postgres();
+    private volatile ClusterConfig.SyncSettings synchronous = ClusterConfig.SyncSettings.OFF;
     private volatile @Nullable RemoteSource remote;
     private volatile boolean feedback;
     private volatile boolean isKnown;
@@ -56,7 +56,8 @@ public final class LiveConfiguration {
 
     /// Needs no lock of [#write], which may be held for seconds: the loop chooses, and must not
     /// wait for programs or a disk.
-    private final AtomicReference<Choice> choice = new AtomicReference<>(new Choice(null, false));
+    private final AtomicReference<SyncChoice> choice =
+            new AtomicReference<>(new SyncChoice(null, false));
 
     /// Whether no member of the cluster that this one follows has our name.
     private volatile boolean ownNameThere;
@@ -69,13 +70,13 @@ public final class LiveConfiguration {
     private volatile boolean removesDelay;
 
     private volatile boolean restoresByFiles;
-    private List<String> told = List.of();
+    private List<String> logged = List.of();
 
     /// Lines of pg_hba that a server starts with.
     private List<String> goodHba = List.of();
 
     public LiveConfiguration(
-            PostgresSettings settings,
+            InstanceSettings settings,
             StateDirectory state,
             DirectoryWatch directory,
             Supplier<Scripts> scripts) {
@@ -84,14 +85,14 @@ public final class LiveConfiguration {
         this.settings = settings;
         this.directory = directory;
         this.files = new ConfigurationFiles(settings);
-        this.check = new ParameterCheck(settings, state, "parameter-check");
+        this.check = new ServerParameterCheck(settings, state, "parameter-check");
     }
 
     /// What the next file of a primary says of its synchronous replication.
     ///
     /// @param file null for what synchronous mode begins with, or nothing where it is off.
     /// @param made false until somebody has chosen: a server that runs goes on with its own.
-    private record Choice(@Nullable SynchronousFile file, boolean made) {}
+    private record SyncChoice(@Nullable SynchronousFile file, boolean made) {}
 
     /// Whether anything that concerns the server has changed.
     public boolean accept(ClusterConfig fresh) {
@@ -111,8 +112,8 @@ public final class LiveConfiguration {
     }
 
     /// Chooses what the next file of a primary says of its synchronous replication. Does not block.
-    public void synchronize(StandbyNames names, ClientGate gate) {
-        choice.set(new Choice(new SynchronousFile(names.text(), gate), true));
+    public void synchronize(StandbyNames names, ClientAdmission admission) {
+        choice.set(new SyncChoice(new SynchronousFile(names.text(), admission), true));
     }
 
     /// What the file is to say. A primary that this agent finds running goes on with what its
@@ -122,20 +123,22 @@ public final class LiveConfiguration {
     ///
     /// @param before what was chosen when the write began. A choice that was made since is
     ///     followed by a write of its own.
-    private @Nullable SynchronousFile synchronousFile(Part part, Choice before) throws IOException {
+    private @Nullable SynchronousFile synchronousFile(ServerRole part, SyncChoice before)
+            throws IOException {
         SynchronousFile file = null;
-        if (part == Part.PRIMARY) {
+        if (part == ServerRole.PRIMARY) {
             file = before.made() ? before.file() : files.synchronousFile();
         }
-        boolean shut = file != null && file.gate() == ClientGate.SHUT;
+        boolean shut = file != null && file.admission() == ClientAdmission.SHUT;
         boolean counts = synchronous.isOn() || shut;
-        boolean _ = choice.compareAndSet(before, new Choice(counts ? file : null, true));
+        boolean _ = choice.compareAndSet(before, new SyncChoice(counts ? file : null, true));
         if (!counts) {
             return null;
         }
         return file == null
                 ? new SynchronousFile(
-                        synchronous.strict() ? StandbyNames.BLOCKED.text() : "", ClientGate.OPEN)
+                        synchronous.strict() ? StandbyNames.BLOCKED.text() : "",
+                        ClientAdmission.OPEN)
                 : file;
     }
 
@@ -144,7 +147,7 @@ public final class LiveConfiguration {
         return isKnown;
     }
 
-    public PostgresPart dynamic() {
+    public PostgresSection dynamic() {
         return dynamic;
     }
 
@@ -228,10 +231,10 @@ public final class LiveConfiguration {
     public record Written(ServerParameters parameters, boolean changed) {}
 
     /// Writes the files for a server that is, or is going to be, this.
-    public synchronized Written write(Part part) throws IOException, InterruptedException {
-        Choice before = choice.get();
+    public synchronized Written write(ServerRole part) throws IOException, InterruptedException {
+        SyncChoice before = choice.get();
         SortedMap<String, Integer> minimums =
-                part == Part.STANDBY || state.isRestored()
+                part == ServerRole.STANDBY || state.isRestored()
                         ? directory.standbyMinimums()
                         : new TreeMap<>();
         ServerParameters wished =
@@ -240,20 +243,20 @@ public final class LiveConfiguration {
         if (feedback || parameters.keepsFailoverSlots()) {
             parameters = parameters.withFeedback();
         }
-        if (part == Part.STANDBY && state.owesWal()) {
+        if (part == ServerRole.STANDBY && state.owesWal()) {
             parameters = parameters.withAllWalKept();
         }
-        if (part == Part.STANDBY && overridesDelay && chosen(APPLY_DELAY) == null) {
+        if (part == ServerRole.STANDBY && overridesDelay && chosen(APPLY_DELAY) == null) {
             parameters = parameters.withValue(APPLY_DELAY, "0");
         }
-        parameters = parameters.with(DataNeeds.of(settings.dataDirectory()));
+        parameters = parameters.with(DataRequirements.of(settings.dataDirectory()));
         SynchronousFile wanted = synchronousFile(part, before);
         if (wanted != null) {
             parameters = parameters.withSynchronous(wanted, paused);
         }
-        if (!parameters.notes().equals(told)) {
-            told = parameters.notes();
-            for (String note : told) {
+        if (!parameters.notes().equals(logged)) {
+            logged = parameters.notes();
+            for (String note : logged) {
                 LOG.warn("{}", note);
             }
         }
@@ -266,9 +269,9 @@ public final class LiveConfiguration {
     /// Without lines of pg_hba that no server starts with, so that the file stays as it is: one
     /// that runs passes over them, and would be gone after its next restart. A new cluster has no
     /// such file, and is to fail on its first day.
-    private PostgresPart usable(ServerParameters parameters)
+    private PostgresSection usable(ServerParameters parameters)
             throws IOException, InterruptedException {
-        PostgresPart wanted = dynamic;
+        PostgresSection wanted = dynamic;
         if (!wanted.hba().equals(goodHba) && files.access().hasOwnHba()) {
             List<String> wrong = StartTrial.wrongHba(settings, state.scratch(), parameters, wanted);
             if (!wrong.isEmpty()) {
@@ -290,14 +293,14 @@ public final class LiveConfiguration {
                 .write(
                         ServerParameters.of(settings, dynamic, Map.of()),
                         dynamic,
-                        file == null ? ClientGate.OPEN : file.gate(),
+                        file == null ? ClientAdmission.OPEN : file.admission(),
                         passwordless());
     }
 
-    private Recovery recovery(Part part) {
-        Upstream followed = part == Part.STANDBY ? upstream : null;
+    private Recovery recovery(ServerRole part) {
+        Upstream followed = part == ServerRole.STANDBY ? upstream : null;
         RemoteSource source = remote;
-        if (part == Part.STANDBY && source != null) {
+        if (part == ServerRole.STANDBY && source != null) {
             boolean leads = Objects.equals(followed, Upstream.of(source));
             SortedMap<String, String> its = standbyRecovery();
             putIfAny(its, "restore_command", source.restoreCommand());
@@ -316,7 +319,7 @@ public final class LiveConfiguration {
                 followed,
                 ownSlot(),
                 recoverySettings(part),
-                part == Part.PRIMARY && !state.isRestored(),
+                part == ServerRole.PRIMARY && !state.isRestored(),
                 false);
     }
 
@@ -339,7 +342,7 @@ public final class LiveConfiguration {
         return conf;
     }
 
-    static SortedMap<String, String> ofStandby(PostgresPart part) {
+    static SortedMap<String, String> ofStandby(PostgresSection part) {
         SortedMap<String, String> conf = new TreeMap<>(part.recoveryConf());
         conf.keySet().removeIf(name -> name.toLowerCase(Locale.ROOT).startsWith("recovery_target"));
         return conf;
@@ -358,8 +361,8 @@ public final class LiveConfiguration {
     }
 
     /// Null where what a restored backup brings along is to be left as it is.
-    private @Nullable SortedMap<String, String> recoverySettings(Part part) {
-        if (part == Part.STANDBY) {
+    private @Nullable SortedMap<String, String> recoverySettings(ServerRole part) {
+        if (part == ServerRole.STANDBY) {
             return standbyRecovery();
         }
         // pg_rewind looks for it in the files of a primary that it is to rewind.

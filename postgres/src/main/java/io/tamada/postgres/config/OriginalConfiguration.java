@@ -2,7 +2,7 @@ package io.tamada.postgres.config;
 
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ public final class OriginalConfiguration {
 
     static final String DIRECTORY = "before-tamada";
 
-    private static final String WAY_BACK = "way-back.txt";
+    private static final String ROLLBACK_INSTRUCTIONS = "way-back.txt";
 
     private static final List<String> FILES =
             List.of("postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf");
@@ -30,7 +30,7 @@ public final class OriginalConfiguration {
 
     /// Why a server that somebody else has made is not taken up; null when it may be. Without its
     /// files it would come up on the defaults, and let nobody in.
-    public static @Nullable String whyIncomplete(PostgresSettings settings, StateDirectory state) {
+    public static @Nullable String whyIncomplete(InstanceSettings settings, StateDirectory state) {
         Path data = settings.dataDirectory();
         Path configuration = settings.configFiles();
         boolean isKnown =
@@ -51,10 +51,10 @@ public final class OriginalConfiguration {
     /// Copies them, once in the life of a data directory, and reads every copy back.
     ///
     /// @throws IOException when a copy cannot be made; nothing may be changed then.
-    public static void keep(PostgresSettings settings) throws IOException {
-        Path kept = PostgresSettings.beside(settings.dataDirectory()).resolve(DIRECTORY);
+    public static void keep(InstanceSettings settings) throws IOException {
+        Path kept = InstanceSettings.stateDirectoryOf(settings.dataDirectory()).resolve(DIRECTORY);
         Path configuration = settings.configFiles();
-        if (Files.exists(kept.resolve(WAY_BACK))
+        if (Files.exists(kept.resolve(ROLLBACK_INSTRUCTIONS))
                 || Files.notExists(settings.dataDirectory().resolve("PG_VERSION"))
                 || Files.exists(configuration.resolve(ConfigurationFiles.BASE))
                 || BaseConfiguration.isGenerated(configuration.resolve("postgresql.conf"))) {
@@ -77,7 +77,7 @@ public final class OriginalConfiguration {
         }
         DurableFiles.syncDirectory(kept);
         DurableFiles.replace(
-                kept.resolve(WAY_BACK),
+                kept.resolve(ROLLBACK_INSTRUCTIONS),
                 """
                 These files are as they were before Tamada took this server up. To go back:
 

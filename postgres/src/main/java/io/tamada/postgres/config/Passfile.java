@@ -1,6 +1,6 @@
 package io.tamada.postgres.config;
 
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.util.Map;
 
 /// The text of a libpq passfile.
@@ -9,7 +9,7 @@ public final class Passfile {
     private Passfile() {}
 
     /// Every role of ours, for our own tools.
-    public static String ofAllRoles(PostgresSettings settings) {
+    public static String ofAllRoles(InstanceSettings settings) {
         StringBuilder text = new StringBuilder();
         for (Map.Entry<String, String> entry : settings.passwords().entrySet()) {
             text.append(line(entry.getKey(), entry.getValue()));
@@ -18,8 +18,8 @@ public final class Passfile {
     }
 
     /// The replication role alone: the server itself reads this, to follow another one.
-    static String ofReplication(PostgresSettings settings) {
-        PostgresSettings.Role role = settings.roles().replication();
+    static String ofReplication(InstanceSettings settings) {
+        InstanceSettings.DatabaseRole role = settings.roles().replication();
         return role.password() == null ? "" : line(role.name(), role.password());
     }
 

@@ -1,9 +1,9 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.files.StateDirectory;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,14 +35,14 @@ public final class RestartCheck {
                     "pg_wal",
                     "pg_xact");
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final StateDirectory state;
     private final DirectoryWatch directory;
     private final LiveConfiguration configuration;
-    private final ParameterCheck parameterCheck;
+    private final ServerParameterCheck parameterCheck;
 
     RestartCheck(
-            PostgresSettings settings,
+            InstanceSettings settings,
             StateDirectory state,
             DirectoryWatch directory,
             LiveConfiguration configuration) {
@@ -50,7 +50,7 @@ public final class RestartCheck {
         this.state = state;
         this.directory = directory;
         this.configuration = configuration;
-        this.parameterCheck = new ParameterCheck(settings, state, "restart-check");
+        this.parameterCheck = new ServerParameterCheck(settings, state, "restart-check");
     }
 
     /// Runs the check. It does not touch the running server or its files.
@@ -72,7 +72,7 @@ public final class RestartCheck {
                 reasons.add("the directory " + data.resolve(name) + " is missing");
             }
         }
-        PostgresPart wanted = configuration.dynamic();
+        PostgresSection wanted = configuration.dynamic();
         String lost =
                 wanted.customConf() == null ? new BaseConfiguration(settings).whyLost() : null;
         if (lost != null) {

@@ -1,6 +1,6 @@
 package io.tamada.postgres.config;
 
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,7 +24,7 @@ public final class RewindPrivileges {
     private RewindPrivileges() {}
 
     /// One statement for each function.
-    public static List<String> grants(Role role) throws SQLException {
+    public static List<String> grants(DatabaseRole role) throws SQLException {
         List<String> grants = new ArrayList<>();
         for (String function : FUNCTIONS) {
             grants.add(grant(function, role));
@@ -32,7 +32,7 @@ public final class RewindPrivileges {
         return grants;
     }
 
-    private static String grant(String function, Role role) throws SQLException {
+    private static String grant(String function, DatabaseRole role) throws SQLException {
         StringBuilder name = new StringBuilder();
         return "GRANT EXECUTE ON FUNCTION pg_catalog."
                 + function
@@ -44,8 +44,8 @@ public final class RewindPrivileges {
     /// lacks nothing.
     ///
     /// @param settingsKey where the role is set, for people.
-    public static @Nullable String lacking(Connection connection, Role role, String settingsKey)
-            throws SQLException {
+    public static @Nullable String lacking(
+            Connection connection, DatabaseRole role, String settingsKey) throws SQLException {
         List<String> missing = new ArrayList<>();
         StringBuilder query = new StringBuilder("SELECT true");
         for (String function : FUNCTIONS) {

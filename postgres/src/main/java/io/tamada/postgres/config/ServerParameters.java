@@ -1,8 +1,8 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.core.postgres.ClientGate;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -110,15 +110,15 @@ public record ServerParameters(
     }
 
     public static ServerParameters of(
-            PostgresSettings settings, PostgresPart dynamic, Map<String, Integer> minimums) {
+            InstanceSettings settings, PostgresSection dynamic, Map<String, Integer> minimums) {
         return of(settings, dynamic, minimums, 0);
     }
 
     /// @param minimums what a standby's control file demands; empty for a primary.
     /// @param major the server's version; zero where it does not matter.
     static ServerParameters of(
-            PostgresSettings settings,
-            PostgresPart dynamic,
+            InstanceSettings settings,
+            PostgresSection dynamic,
             Map<String, Integer> minimums,
             int major) {
         List<String> notes = new ArrayList<>();
@@ -143,7 +143,7 @@ public record ServerParameters(
         all.put("wal_keep_size", WAL_KEEP_SIZE);
         all.putAll(wanted);
         all.putAll(local);
-        oldWalKeeping(all);
+        legacyWalKeepSize(all);
         for (String managed : MANAGED) {
             if (all.remove(managed) != null) {
                 notes.add(managed + " in postgresql.parameters is ignored: the agent sets it");
@@ -169,8 +169,8 @@ public record ServerParameters(
         if (!paused) {
             changed.put("restart_after_crash", "off");
         }
-        if (file.gate() == ClientGate.SHUT) {
-            changed.put(GatedHba.PARAMETER, GatedHba.SHUT);
+        if (file.admission() == ClientAdmission.SHUT) {
+            changed.put(BlockingHba.PARAMETER, BlockingHba.BLOCKED);
         }
         return new ServerParameters(changed, controlled, notes);
     }
@@ -197,16 +197,16 @@ public record ServerParameters(
     }
 
     /// With no less than what the data directory needs, whatever users have written.
-    ServerParameters with(DataNeeds needs) {
+    ServerParameters with(DataRequirements needs) {
         SortedMap<String, String> changed = new TreeMap<>(all);
         SortedMap<String, String> changedControlled = new TreeMap<>(controlled);
         List<String> told = new ArrayList<>(notes);
-        for (DataNeeds.Need lacking : needs.lackingIn(controlled)) {
-            changed.put(lacking.parameter(), lacking.least());
-            changedControlled.put(lacking.parameter(), lacking.least());
+        for (DataRequirements.Requirement lacking : needs.lackingIn(controlled)) {
+            changed.put(lacking.parameter(), lacking.minimum());
+            changedControlled.put(lacking.parameter(), lacking.minimum());
             told.add(
                     "%s is %s for now: with less no server starts that has %s"
-                            .formatted(lacking.parameter(), lacking.least(), lacking.why()));
+                            .formatted(lacking.parameter(), lacking.minimum(), lacking.why()));
         }
         return new ServerParameters(changed, changedControlled, told);
     }
@@ -253,7 +253,7 @@ public record ServerParameters(
     }
 
     /// `wal_keep_segments` became `wal_keep_size` in version 13; a segment has 16 MB as a rule.
-    private static void oldWalKeeping(SortedMap<String, String> all) {
+    private static void legacyWalKeepSize(SortedMap<String, String> all) {
         @Nullable String given = all.remove("wal_keep_segments");
         @Nullable String segments = given == null ? null : integer(given, 1);
         if (segments != null) {

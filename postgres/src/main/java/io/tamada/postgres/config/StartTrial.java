@@ -1,10 +1,10 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +32,10 @@ public final class StartTrial {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartTrial.class);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// From this version on `-C` tells how much memory the server would take.
-    private static final int TELLS_MEMORY = 15;
+    private static final int REPORTS_MEMORY = 15;
 
     private static final int BUFFERS_IN_MEGABYTE = 128;
 
@@ -75,16 +75,16 @@ public final class StartTrial {
 
     private static final Pattern PLACE =
             Pattern.compile("CONTEXT:\\s+line (\\d+) of configuration file \"(.*)\"");
-    private static final Pattern SAID = Pattern.compile("(LOG|FATAL):\\s+(.*)");
+    private static final Pattern MESSAGE = Pattern.compile("(LOG|FATAL):\\s+(.*)");
     private static final Pattern NO_LIBRARY =
             Pattern.compile("could not (access file|load library|find function) .*");
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final TrialDirectory directory;
     private final Path place;
     private final int version;
 
-    private StartTrial(PostgresSettings settings, TrialDirectory directory) throws IOException {
+    private StartTrial(InstanceSettings settings, TrialDirectory directory) throws IOException {
         this.settings = settings;
         this.directory = directory;
         this.place = directory.path();
@@ -97,25 +97,28 @@ public final class StartTrial {
     ///
     /// @param above where a directory of some kilobytes can be made for a moment.
     /// @param refused parameters that are left out, because the server would not take them.
-    public static List<String> mistakes(
-            PostgresSettings settings,
+    public static List<String> errors(
+            InstanceSettings settings,
             Path above,
-            PostgresPart wanted,
+            PostgresSection wanted,
             SortedMap<String, String> refused)
             throws IOException, InterruptedException {
         try (TrialDirectory directory = TrialDirectory.below(above, settings)) {
             StartTrial trial = new StartTrial(settings, directory);
             ServerParameters parameters =
                     ServerParameters.of(settings, wanted, Map.of()).without(refused);
-            List<String> mistakes = trial.ofSettings(parameters, wanted);
-            mistakes.addAll(trial.ofLogins(parameters, wanted));
-            return mistakes;
+            List<String> errors = trial.ofSettings(parameters, wanted);
+            errors.addAll(trial.ofLogins(parameters, wanted));
+            return errors;
         }
     }
 
     /// Why no server would start with these lines of pg_hba, a sentence for each reason.
     static List<String> wrongHba(
-            PostgresSettings settings, Path above, ServerParameters parameters, PostgresPart wanted)
+            InstanceSettings settings,
+            Path above,
+            ServerParameters parameters,
+            PostgresSection wanted)
             throws IOException, InterruptedException {
         try (TrialDirectory directory = TrialDirectory.below(above, settings)) {
             return new StartTrial(settings, directory).ofHbaLines(parameters, wanted);
@@ -123,20 +126,20 @@ public final class StartTrial {
     }
 
     /// Why the next start would fail with the files as they are on disk now, a sentence for each
-    /// reason. Unlike [#mistakes], it reports only what prevents a start, and also covers settings
+    /// reason. Unlike [#errors], it reports only what prevents a start, and also covers settings
     /// from ALTER SYSTEM and included files.
     ///
     /// @throws IOException if the trial gives no result.
     static List<String> ofNextStart(
-            PostgresSettings settings,
+            InstanceSettings settings,
             Path above,
             ServerParameters parameters,
-            PostgresPart wanted,
+            PostgresSection wanted,
             boolean isStandby)
             throws IOException, InterruptedException {
         try (TrialDirectory directory = TrialDirectory.below(above, settings)) {
             StartTrial trial = new StartTrial(settings, directory);
-            String said =
+            String reported =
                     finished(
                             trial.readSettings(
                                     parameters,
@@ -144,50 +147,52 @@ public final class StartTrial {
                                     isStandby
                                             ? LiveConfiguration.ofStandby(wanted)
                                             : new TreeMap<>()));
-            if (hasFailed(said)) {
-                return List.of(trial.words(said));
+            if (hasFailed(reported)) {
+                return List.of(trial.messages(reported));
             }
             SortedMap<String, String> effective = new TreeMap<>(parameters.all());
             for (String name : CHECKED_OUTSIDE_THE_TRIAL) {
                 effective.put(name, trial.effectiveValue(name));
             }
             List<String> reasons = new ArrayList<>();
-            String memory = trial.whyTooLittleMemory(said, effective);
+            String memory = trial.whyTooLittleMemory(reported, effective);
             if (memory != null) {
                 reasons.add(memory);
             }
             reasons.addAll(
-                    ServerPlaces.unusableAtNextStart(
+                    ServerDirectories.unusableAtNextStart(
                             settings.dataDirectory(), parameters.all(), effective));
             reasons.addAll(trial.ofNextHba(effective, parameters, wanted));
             return reasons;
         }
     }
 
-    private static String finished(@Nullable String said) throws IOException {
-        if (said == null) {
+    private static String finished(@Nullable String reported) throws IOException {
+        if (reported == null) {
             throw new IOException(
-                    "the trial start did not finish within " + PATIENCE.toSeconds() + " s");
+                    "the trial start did not finish within " + TIMEOUT.toSeconds() + " s");
         }
-        return said;
+        return reported;
     }
 
     /// The value that the files give to a parameter, after [#readSettings].
     private String effectiveValue(String name) throws IOException, InterruptedException {
         SortedMap<String, String> arguments =
                 new TreeMap<>(Map.of("config_file", place.resolve("postgresql.conf").toString()));
-        String said = finished(run(List.of("-C", name), arguments));
-        if (said.endsWith(FAILED)) {
-            throw new IOException(name + " could not be read: " + words(said));
+        String reported = finished(run(List.of("-C", name), arguments));
+        if (reported.endsWith(FAILED)) {
+            throw new IOException(name + " could not be read: " + messages(reported));
         }
         // Warnings about the files may precede the value.
-        return said.lines().reduce("", (_, last) -> last);
+        return reported.lines().reduce("", (_, last) -> last);
     }
 
     /// Checks the pg_hba.conf that the next start would read: the configured lines if the agent
     /// would write them, and otherwise the file on disk.
     private List<String> ofNextHba(
-            SortedMap<String, String> effective, ServerParameters parameters, PostgresPart wanted)
+            SortedMap<String, String> effective,
+            ServerParameters parameters,
+            PostgresSection wanted)
             throws IOException, InterruptedException {
         Path file = Path.of(effective.getOrDefault("hba_file", ""));
         boolean isOurs = file.equals(settings.configFiles().resolve("pg_hba.conf"));
@@ -202,21 +207,21 @@ public final class StartTrial {
         directory.put("pg_ident.conf", "");
         String label = "postgresql.pg_hba";
         return wrongLines(finished(readLogins(read.toString(), effective)), "pg_hba").stream()
-                .filter(sentence -> sentence.startsWith(label))
-                .map(sentence -> shown(read.toString()) + sentence.substring(label.length()))
+                .filter(message -> message.startsWith(label))
+                .map(message -> shown(read.toString()) + message.substring(label.length()))
                 .toList();
     }
 
-    private List<String> ofHbaLines(ServerParameters parameters, PostgresPart wanted)
+    private List<String> ofHbaLines(ServerParameters parameters, PostgresSection wanted)
             throws IOException, InterruptedException {
         return ofLogins(parameters, wanted).stream()
-                .filter(sentence -> sentence.startsWith("postgresql.pg_hba"))
+                .filter(message -> message.startsWith("postgresql.pg_hba"))
                 .toList();
     }
 
     /// The first attempt; null when it took too long.
     private @Nullable String readSettings(
-            ServerParameters parameters, PostgresPart wanted, SortedMap<String, String> recovery)
+            ServerParameters parameters, PostgresSection wanted, SortedMap<String, String> recovery)
             throws IOException, InterruptedException {
         directory.put(
                 "postgresql.conf",
@@ -231,43 +236,45 @@ public final class StartTrial {
         return begin(arguments, true);
     }
 
-    private @Nullable String whyTooLittleMemory(String said, SortedMap<String, String> all)
+    private @Nullable String whyTooLittleMemory(String reported, SortedMap<String, String> all)
             throws IOException, InterruptedException {
         String hugePages = all.getOrDefault("huge_pages", "");
         return MachineMemory.now()
                 .whyTooLittleFor(
-                        megabytes(said, all), "on".equals(ServerParameters.switchState(hugePages)));
+                        megabytes(reported, all),
+                        "on".equals(ServerParameters.switchState(hugePages)));
     }
 
-    private List<String> ofSettings(ServerParameters parameters, PostgresPart wanted)
+    private List<String> ofSettings(ServerParameters parameters, PostgresSection wanted)
             throws IOException, InterruptedException {
-        String said = readSettings(parameters, wanted, LiveConfiguration.ofStandby(wanted));
-        List<String> mistakes = new ArrayList<>();
-        if (said == null) {
-            return mistakes;
+        String reported = readSettings(parameters, wanted, LiveConfiguration.ofStandby(wanted));
+        List<String> errors = new ArrayList<>();
+        if (reported == null) {
+            return errors;
         }
-        if (hasFailed(said)) {
-            mistakes.add("postgresql: no server would start with these settings: " + words(said));
+        if (hasFailed(reported)) {
+            errors.add(
+                    "postgresql: no server would start with these settings: " + messages(reported));
         } else {
-            String memory = whyTooLittleMemory(said, parameters.all());
+            String memory = whyTooLittleMemory(reported, parameters.all());
             if (memory != null) {
-                mistakes.add("postgresql.parameters: no server would start: " + memory);
+                errors.add("postgresql.parameters: no server would start: " + memory);
             }
-            mistakes.addAll(ofSessions(parameters.all()));
+            errors.addAll(ofSessions(parameters.all()));
         }
-        mistakes.addAll(ServerPlaces.unusable(settings.dataDirectory(), parameters.all()));
-        return mistakes;
+        errors.addAll(ServerDirectories.unusable(settings.dataDirectory(), parameters.all()));
+        return errors;
     }
 
     /// How much memory the server would take; before version 15 it tells its buffers only.
-    private long megabytes(String said, SortedMap<String, String> all)
+    private long megabytes(String reported, SortedMap<String, String> all)
             throws IOException, InterruptedException {
-        String told = said;
-        if (version < TELLS_MEMORY) {
+        String told = reported;
+        if (version < REPORTS_MEMORY) {
             Tool asked =
                     Tool.start(
                             List.of(
-                                    settings.program("postgres").toString(),
+                                    settings.binary("postgres").toString(),
                                     "-C",
                                     "shared_buffers",
                                     "-D",
@@ -277,7 +284,7 @@ public final class StartTrial {
                             CleanEnvironment.forTool(),
                             place,
                             place.resolve("memory.log"));
-            told = asked.await(PATIENCE) ? asked.outputText() : "";
+            told = asked.await(TIMEOUT) ? asked.outputText() : "";
         }
         long number =
                 told.lines()
@@ -285,13 +292,13 @@ public final class StartTrial {
                         .mapToLong(Long::parseLong)
                         .findFirst()
                         .orElse(0);
-        return version < TELLS_MEMORY ? number / BUFFERS_IN_MEGABYTE : number;
+        return version < REPORTS_MEMORY ? number / BUFFERS_IN_MEGABYTE : number;
     }
 
     /// Libraries that every session loads, the agent's too, or the archiver.
     private List<String> ofSessions(SortedMap<String, String> all)
             throws IOException, InterruptedException {
-        List<String> mistakes = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         for (String name :
                 new String[] {
                     "session_preload_libraries", "local_preload_libraries", "archive_library"
@@ -310,17 +317,17 @@ public final class StartTrial {
                             ? libraries.replaceAll(
                                     "(^|,)\\s*([^/,]+)(?=,|$)", "$1\\$libdir/plugins/$2")
                             : libraries);
-            String said = begin(arguments, true);
-            String words = said == null || !hasFailed(said) ? "" : fatal(said);
+            String reported = begin(arguments, true);
+            String words = reported == null || !hasFailed(reported) ? "" : fatal(reported);
             if (NO_LIBRARY.matcher(words).matches()) {
-                mistakes.add("postgresql.parameters.%s: %s".formatted(name, words));
+                errors.add("postgresql.parameters.%s: %s".formatted(name, words));
             }
         }
-        return mistakes;
+        return errors;
     }
 
     /// `pg_hba` and `pg_ident`.
-    private List<String> ofLogins(ServerParameters parameters, PostgresPart wanted)
+    private List<String> ofLogins(ServerParameters parameters, PostgresSection wanted)
             throws IOException, InterruptedException {
         Path own = settings.configFiles().resolve("pg_hba.conf");
         String file = parameters.all().getOrDefault("hba_file", own.toString());
@@ -336,12 +343,12 @@ public final class StartTrial {
                             : String.join("\n", wanted.hba()) + "\n");
         }
         directory.put("pg_ident.conf", String.join("\n", wanted.ident()) + "\n");
-        String said =
+        String reported =
                 readLogins(
                         isOurs ? place.resolve("pg_hba.conf").toString() : file, parameters.all());
-        return said == null
+        return reported == null
                 ? List.of()
-                : wrongLines(said, isOurs ? "pg_hba" : "parameters.hba_file");
+                : wrongLines(reported, isOurs ? "pg_hba" : "parameters.hba_file");
     }
 
     /// The second attempt; null when it took too long.
@@ -360,37 +367,38 @@ public final class StartTrial {
         return begin(arguments, false);
     }
 
-    private List<String> wrongLines(String said, String hba) {
-        boolean isHbaRefused = said.contains("FATAL:  could not load ");
-        List<String> mistakes = new ArrayList<>();
-        List<String> lines = said.lines().toList();
+    private List<String> wrongLines(String reported, String hba) {
+        boolean isHbaRefused = reported.contains("FATAL:  could not load ");
+        List<String> errors = new ArrayList<>();
+        List<String> lines = reported.lines().toList();
         String last = "";
         for (String line : lines) {
-            Matcher severity = SAID.matcher(line);
+            Matcher severity = MESSAGE.matcher(line);
             Matcher at = PLACE.matcher(line);
             if (severity.matches()) {
                 last = Objects.requireNonNull(severity.group(2));
                 // Before version 16 the lines of pg_ident are told without their place.
                 if (last.contains("pg_ident.conf")
                         || last.startsWith("invalid regular expression")) {
-                    mistakes.add("postgresql.pg_ident: " + shown(last));
+                    errors.add("postgresql.pg_ident: " + shown(last));
                 }
             } else if (at.matches() && !last.contains("record cannot match")) {
                 boolean isIdent = Objects.requireNonNull(at.group(2)).endsWith("pg_ident.conf");
                 if (isIdent || isHbaRefused) {
-                    mistakes.remove("postgresql.pg_ident: " + shown(last));
-                    mistakes.add(
+                    errors.remove("postgresql.pg_ident: " + shown(last));
+                    errors.add(
                             "postgresql.%s: line %s: %s"
                                     .formatted(
                                             isIdent ? "pg_ident" : hba, at.group(1), shown(last)));
                 }
             }
         }
-        if (isHbaRefused && mistakes.stream().noneMatch(m -> m.startsWith("postgresql." + hba))) {
-            mistakes.add(
-                    "postgresql.%s: no server would start with it: %s".formatted(hba, words(said)));
+        if (isHbaRefused && errors.stream().noneMatch(m -> m.startsWith("postgresql." + hba))) {
+            errors.add(
+                    "postgresql.%s: no server would start with it: %s"
+                            .formatted(hba, messages(reported)));
         }
-        return mistakes;
+        return errors;
     }
 
     /// What the server has said; null when it took too long.
@@ -398,7 +406,7 @@ public final class StartTrial {
     /// @param isOnlyAsked whether it is to end before it takes memory.
     private @Nullable String begin(SortedMap<String, String> arguments, boolean isOnlyAsked)
             throws IOException, InterruptedException {
-        if (isOnlyAsked && version >= TELLS_MEMORY) {
+        if (isOnlyAsked && version >= REPORTS_MEMORY) {
             return run(List.of("-C", "shared_memory_size"), arguments);
         }
         if (isOnlyAsked) {
@@ -410,7 +418,7 @@ public final class StartTrial {
     private @Nullable String run(List<String> options, SortedMap<String, String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(directory.asOwner());
-        command.add(settings.program("postgres").toString());
+        command.add(settings.binary("postgres").toString());
         command.addAll(options);
         command.addAll(List.of("-D", place.toString()));
         // The file may name the real one.
@@ -418,32 +426,32 @@ public final class StartTrial {
         arguments.forEach((name, value) -> command.add("--" + name + "=" + value));
         Tool trial =
                 Tool.start(command, CleanEnvironment.forTool(), place, place.resolve("trial.log"));
-        if (!trial.await(PATIENCE)) {
+        if (!trial.await(TIMEOUT)) {
             trial.kill();
             LOG.warn("It is not known whether a server would start with the settings: no answer");
             return null;
         }
-        String said = trial.outputText();
-        return trial.result().succeeded() ? said : said + "\n" + FAILED;
+        String reported = trial.outputText();
+        return trial.result().succeeded() ? reported : reported + "\n" + FAILED;
     }
 
     private static final String FAILED = "the trial has failed";
 
-    private static boolean hasFailed(String said) {
-        return said.endsWith(FAILED) && !said.contains("no socket created for listening");
+    private static boolean hasFailed(String reported) {
+        return reported.endsWith(FAILED) && !reported.contains("no socket created for listening");
     }
 
-    private static String fatal(String said) {
-        return said.lines()
-                .map(SAID::matcher)
+    private static String fatal(String reported) {
+        return reported.lines()
+                .map(MESSAGE::matcher)
                 .filter(line -> line.matches() && "FATAL".equals(line.group(1)))
                 .map(line -> Objects.requireNonNull(line.group(2)))
                 .findFirst()
                 .orElse("");
     }
 
-    private String words(String said) {
-        return shown(ServerWords.of(said.replace(FAILED, "").strip().lines().toList()));
+    private String messages(String reported) {
+        return shown(StartupMessages.of(reported.replace(FAILED, "").strip().lines().toList()));
     }
 
     private String shown(String text) {

@@ -1,8 +1,8 @@
 package io.tamada.postgres.config;
 
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 
 /// What the server's configuration file says of its synchronous replication.
 ///
 /// @param standbyNames the value of `synchronous_standby_names`.
-record SynchronousFile(String standbyNames, ClientGate gate) {}
+record SynchronousFile(String standbyNames, ClientAdmission admission) {}

@@ -3,7 +3,7 @@ package io.tamada.postgres.config;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.CleanEnvironment;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -51,15 +51,15 @@ final class TrialDirectory implements AutoCloseable {
                     "pg_xact",
                     "tablespace_map");
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final Path place;
 
-    private TrialDirectory(PostgresSettings settings, Path place) {
+    private TrialDirectory(InstanceSettings settings, Path place) {
         this.settings = settings;
         this.place = place;
     }
 
-    static TrialDirectory below(Path above, PostgresSettings settings) throws IOException {
+    static TrialDirectory below(Path above, InstanceSettings settings) throws IOException {
         Path place = Files.createTempDirectory(above, "start-trial").toRealPath();
         TrialDirectory made = new TrialDirectory(settings, place);
         try {

@@ -13,15 +13,15 @@ import io.tamada.postgres.files.DirectoryWatch.Freshness;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-import io.tamada.postgres.operation.Membership;
-import io.tamada.postgres.operation.OngoingOperation;
-import io.tamada.postgres.operation.Outcome;
+import io.tamada.postgres.operation.MembershipMarker;
 import io.tamada.postgres.operation.RunningLeftovers;
+import io.tamada.postgres.operation.RunningTask;
+import io.tamada.postgres.operation.TaskResult;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ public final class BaseBackup {
 
     private static final Logger LOG = LoggerFactory.getLogger(BaseBackup.class);
 
-    private static final Duration SLOT_ANSWER_WITHIN = Duration.ofSeconds(10);
+    private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(10);
 
     /// A large copy takes days; progress is shown, and a stop ends it.
     private static final Duration LIMIT = Duration.ofDays(7);
@@ -69,10 +69,10 @@ public final class BaseBackup {
                     "--password",
                     "--slot");
 
-    private static final String COMPRESSED_ON_ITS_WAY = "--compress=server-";
+    private static final String COMPRESSED_IN_TRANSIT = "--compress=server-";
 
     /// What may be done with an instance that is in the way.
-    public enum Existing {
+    public enum ExistingData {
         REFUSED,
         MOVED_ASIDE
     }
@@ -81,7 +81,7 @@ public final class BaseBackup {
     private final MemberName source;
     private final Upstream upstream;
     private final @Nullable Upstream slotOn;
-    private final Existing existing;
+    private final ExistingData existing;
     private final CopiedTablespaces tablespaces;
 
     /// @param slotOn where the slot is reserved that the copy will stream from; null for none.
@@ -90,7 +90,7 @@ public final class BaseBackup {
             MemberName source,
             Upstream upstream,
             @Nullable Upstream slotOn,
-            Existing existing) {
+            ExistingData existing) {
         this.instance = instance;
         this.source = source;
         this.upstream = upstream;
@@ -99,23 +99,23 @@ public final class BaseBackup {
         this.tablespaces = new CopiedTablespaces(instance);
     }
 
-    public Outcome run(OngoingOperation operation) throws IOException, InterruptedException {
+    public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         if (!instance.monitor().isDown()) {
-            return new Outcome.Failed("the server is running: stop it first");
+            return new TaskResult.Failed("the server is running: stop it first");
         }
         RunningLeftovers.end(instance.settings());
         DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
         StateDirectory state = instance.state();
         boolean ownRemains = state.hasOwnRemains(instance.settings().dataDirectory());
         if (!ownRemains && !(directory instanceof DataDirectory.Empty)) {
-            if (existing == Existing.REFUSED || directory instanceof DataDirectory.Unusable) {
-                return new Outcome.Failed("the data directory is not empty: " + directory);
+            if (existing == ExistingData.REFUSED || directory instanceof DataDirectory.Unusable) {
+                return new TaskResult.Failed("the data directory is not empty: " + directory);
             }
         }
         List<ReplicaMethod> methods = instance.configuration().replicaMethods();
         String kept = CopyLeftovers.whyKept(instance.settings(), state, methods);
         if (kept != null) {
-            return new Outcome.Failed(kept);
+            return new TaskResult.Failed(kept);
         }
         operation.progress("asking " + source + " who it is");
         String refused = checkSource(ownRemains ? new DataDirectory.Empty() : directory);
@@ -123,9 +123,9 @@ public final class BaseBackup {
             refused = reserveSlot(operation);
         }
         if (refused != null) {
-            return new Outcome.Failed(refused);
+            return new TaskResult.Failed(refused);
         }
-        makePlace(operation, methods, ownRemains);
+        prepareDirectory(operation, methods, ownRemains);
         state.forget();
         state.noFollower();
         state.mark(Mark.CLONE);
@@ -133,17 +133,17 @@ public final class BaseBackup {
         operation.progress("copying from " + source);
         String failure = fill(operation, methods);
         if (failure != null) {
-            return operation.isCancelled() ? Outcome.CANCELLED : new Outcome.Failed(failure);
+            return operation.isCancelled() ? TaskResult.CANCELLED : new TaskResult.Failed(failure);
         }
         finish();
-        return Outcome.DONE;
+        return TaskResult.DONE;
     }
 
     /// Clears the data directory, or puts it aside, where the first method wants it empty.
     ///
     /// @param ownRemains whether a copy that has not ended is what is there.
-    private void makePlace(
-            OngoingOperation operation, List<ReplicaMethod> methods, boolean ownRemains)
+    private void prepareDirectory(
+            RunningTask operation, List<ReplicaMethod> methods, boolean ownRemains)
             throws IOException, InterruptedException {
         StateDirectory state = instance.state();
         boolean keep = !methods.isEmpty() && methods.getFirst().keepData();
@@ -158,28 +158,28 @@ public final class BaseBackup {
             if (!keep) {
                 wipe();
             }
-            if (foundNoRoom()) {
-                instance.old().makeWay();
+            if (ranOutOfSpace()) {
+                instance.old().discardForSpace();
             }
         } else if (keep) {
             LOG.info("Leaving the old data for {}", methods.getFirst().name());
-        } else if (existing == Existing.MOVED_ASIDE) {
+        } else if (existing == ExistingData.MOVED_ASIDE) {
             operation.progress("making room");
             // What they have printed speaks of another copy.
             for (String tool : COPYING) {
                 DurableFiles.remove(state.toolLog(tool));
             }
-            instance.old().makeRoom(sourceBytes());
+            instance.old().moveAsideOrWipe(sourceBytes());
         }
     }
 
     /// Tries one way after the other.
     ///
     /// @return why the last one has failed, or null.
-    private @Nullable String fill(OngoingOperation operation, List<ReplicaMethod> methods)
+    private @Nullable String fill(RunningTask operation, List<ReplicaMethod> methods)
             throws IOException, InterruptedException {
         if (methods.isEmpty()) {
-            Tool.Result result = copy(operation);
+            Tool.ToolResult result = copy(operation);
             return result.succeeded() ? null : "pg_basebackup has failed: " + reason(result);
         }
         String failure = null;
@@ -189,7 +189,7 @@ public final class BaseBackup {
                 wipe();
             }
             operation.progress("creating the replica by " + method.name());
-            Tool.Result result =
+            Tool.ToolResult result =
                     method.isBaseBackup()
                             ? copy(operation)
                             : new ReplicaScript(instance, method).run(upstream, operation);
@@ -203,10 +203,10 @@ public final class BaseBackup {
         return failure == null ? "no method is left" : failure;
     }
 
-    private boolean foundNoRoom() throws IOException {
+    private boolean ranOutOfSpace() throws IOException {
         for (String tool : COPYING) {
-            String said = DurableFiles.readOrNull(instance.state().toolLog(tool));
-            if (said != null && said.lines().anyMatch(BaseBackup::isNoRoomHere)) {
+            String reported = DurableFiles.readOrNull(instance.state().toolLog(tool));
+            if (reported != null && reported.lines().anyMatch(BaseBackup::isLocalDiskFull)) {
                 return true;
             }
         }
@@ -214,7 +214,7 @@ public final class BaseBackup {
     }
 
     /// pg_basebackup passes on what the source says of its own disk, too.
-    private static boolean isNoRoomHere(String line) {
+    private static boolean isLocalDiskFull(String line) {
         return line.contains("No space left on device")
                 && !(line.startsWith("pg_basebackup:") && line.contains("ERROR: "));
     }
@@ -235,15 +235,15 @@ public final class BaseBackup {
         instance.state().follower();
         instance.state().unmark(Mark.CLONE);
         instance.state().walDisk(null);
-        Membership.remember(instance);
+        MembershipMarker.remember(instance);
     }
 
     private void finish() throws IOException {
-        tablespaces.whole();
+        tablespaces.markComplete();
         becomesStandby(instance);
         if (slotOn == null) {
             // It is not going to stream, so nothing better will be known of it.
-            instance.old().letGo();
+            instance.old().discard();
         }
     }
 
@@ -251,10 +251,10 @@ public final class BaseBackup {
     ///
     /// @return why the source is not to be copied, or null.
     private @Nullable String checkSource(DataDirectory directory) {
-        Role role = instance.settings().roles().replication();
+        DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
                         instance.sessions()
-                                .remote(upstream, role, Kind.REPLICATION, SLOT_ANSWER_WITHIN);
+                                .remote(upstream, role, SessionKind.REPLICATION, SLOT_TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
             row.next();
@@ -271,10 +271,10 @@ public final class BaseBackup {
     /// The size of all databases of the source; zero when it is not told.
     private long sourceBytes() {
         // Members let it in from afar, and often not the superuser.
-        Role role = instance.settings().roles().forRewind();
+        DatabaseRole role = instance.settings().roles().forRewind();
         try (Connection connection =
                         instance.sessions()
-                                .remote(upstream, role, Kind.ORDINARY, SLOT_ANSWER_WITHIN);
+                                .remote(upstream, role, SessionKind.ORDINARY, SLOT_TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery(
@@ -288,15 +288,16 @@ public final class BaseBackup {
     }
 
     /// @return why it was refused, or null.
-    private @Nullable String reserveSlot(OngoingOperation operation) {
+    private @Nullable String reserveSlot(RunningTask operation) {
         Upstream on = slotOn;
         if (on == null || !instance.configuration().dynamic().useSlots()) {
             return null;
         }
         operation.progress("reserving a slot on " + on);
-        Role role = instance.settings().roles().replication();
+        DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
-                        instance.sessions().remote(on, role, Kind.REPLICATION, SLOT_ANSWER_WITHIN);
+                        instance.sessions()
+                                .remote(on, role, SessionKind.REPLICATION, SLOT_TIMEOUT);
                 Statement statement = connection.createStatement()) {
             dropSlot(statement);
             statement.execute(
@@ -322,11 +323,11 @@ public final class BaseBackup {
         }
     }
 
-    private Tool.Result copy(OngoingOperation operation) throws IOException, InterruptedException {
-        PostgresSettings settings = instance.settings();
+    private Tool.ToolResult copy(RunningTask operation) throws IOException, InterruptedException {
+        InstanceSettings settings = instance.settings();
         Path passfile = instance.passfile();
         List<String> command = new ArrayList<>();
-        command.add(settings.program("pg_basebackup").toString());
+        command.add(settings.binary("pg_basebackup").toString());
         command.add("--pgdata=" + settings.dataDirectory());
         command.add(
                 "--dbname="
@@ -345,7 +346,7 @@ public final class BaseBackup {
         command.addAll(CopyLeftovers.labelled(settings.basebackupOptions()));
         boolean checkpointChosen = false;
         for (String option : settings.basebackupOptions()) {
-            if (option.startsWith(COMPRESSED_ON_ITS_WAY)
+            if (option.startsWith(COMPRESSED_IN_TRANSIT)
                     || !NOT_FOR_USERS.contains(option.split("=", 2)[0])) {
                 command.add(option);
                 checkpointChosen |= option.startsWith("--checkpoint");
@@ -374,7 +375,7 @@ public final class BaseBackup {
                 LIMIT);
     }
 
-    private String reason(Tool.Result result) {
+    private String reason(Tool.ToolResult result) {
         String text = result.lastLines();
         return text.contains("authentication failed") || text.contains("no pg_hba.conf entry")
                 ? "the role \""

@@ -6,8 +6,8 @@ import io.tamada.postgres.files.DataFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class CopiedTablespaces {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopiedTablespaces.class);
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final String MAPPING = "--tablespace-mapping=";
 
@@ -61,8 +61,8 @@ final class CopiedTablespaces {
         if (places.isEmpty()) {
             return;
         }
-        String said = DurableFiles.readOrNull(log());
-        if (said != null && PROGRESS.matcher(said).find()) {
+        String reported = DurableFiles.readOrNull(log());
+        if (reported != null && PROGRESS.matcher(reported).find()) {
             String major = Integer.toString(instance.directory().serverMajor());
             for (Path place : places) {
                 LOG.info("Removing what a copy that has not ended has left in {}", place);
@@ -76,7 +76,7 @@ final class CopiedTablespaces {
     }
 
     /// The copy is whole: its links lead to them now.
-    void whole() throws IOException {
+    void markComplete() throws IOException {
         instance.state().copiesTablespaces(List.of());
     }
 
@@ -86,10 +86,11 @@ final class CopiedTablespaces {
 
     private List<Path> places(Upstream source) {
         // Members let it in from afar, and often not the superuser.
-        Role role = instance.settings().roles().forRewind();
+        DatabaseRole role = instance.settings().roles().forRewind();
         List<Path> places = new ArrayList<>();
         try (Connection connection =
-                        instance.sessions().remote(source, role, Kind.ORDINARY, ANSWER_WITHIN);
+                        instance.sessions()
+                                .remote(source, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet rows =
                         statement.executeQuery(

@@ -4,7 +4,7 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class CopyLeftovers {
     /// @param methods the user's own ways to make a copy. What they leave may have the label and
     ///     the options of the server that it is of, as old as they are there.
     static @Nullable String whyKept(
-            PostgresSettings settings, StateDirectory state, List<ReplicaMethod> methods)
+            InstanceSettings settings, StateDirectory state, List<ReplicaMethod> methods)
             throws IOException {
         Path data = settings.dataDirectory();
         if (state.marked() != Mark.CLONE

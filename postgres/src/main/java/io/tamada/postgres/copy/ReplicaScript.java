@@ -6,10 +6,10 @@ import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-import io.tamada.postgres.operation.OngoingOperation;
 import io.tamada.postgres.operation.RunningLeftovers;
+import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.server.InstanceParts;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class ReplicaScript {
     }
 
     /// Whether a method has made an instance.
-    static boolean hasMade(InstanceParts instance, Tool.Result result) {
+    static boolean hasMade(InstanceParts instance, Tool.ToolResult result) {
         return result.succeeded()
                 && Files.exists(instance.settings().dataDirectory().resolve("global/pg_control"));
     }
@@ -48,7 +48,7 @@ final class ReplicaScript {
     /// Why it has made none.
     ///
     /// @param reason what the program has said.
-    static String failure(ReplicaMethod method, Tool.Result result, String reason) {
+    static String failure(ReplicaMethod method, Tool.ToolResult result, String reason) {
         return method.name()
                 + (result.succeeded()
                         ? " has left no instance"
@@ -56,9 +56,9 @@ final class ReplicaScript {
     }
 
     /// @param upstream what could be copied from; null when there is no leader.
-    Tool.Result run(@Nullable Upstream upstream, OngoingOperation operation)
+    Tool.ToolResult run(@Nullable Upstream upstream, RunningTask operation)
             throws IOException, InterruptedException {
-        PostgresSettings settings = instance.settings();
+        InstanceSettings settings = instance.settings();
         Path passfile = instance.passfile();
         List<String> command = new ArrayList<>(CommandLine.split(method.command()));
         LinkedHashMap<String, String> arguments = new LinkedHashMap<>(method.options());

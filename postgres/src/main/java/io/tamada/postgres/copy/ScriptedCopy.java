@@ -7,9 +7,9 @@ import io.tamada.postgres.files.DirectoryWatch.Freshness;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-import io.tamada.postgres.operation.OngoingOperation;
-import io.tamada.postgres.operation.Outcome;
 import io.tamada.postgres.operation.RunningLeftovers;
+import io.tamada.postgres.operation.RunningTask;
+import io.tamada.postgres.operation.TaskResult;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,16 +29,16 @@ public final class ScriptedCopy {
         this.instance = instance;
     }
 
-    public Outcome run(OngoingOperation operation) throws IOException, InterruptedException {
+    public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         if (!instance.monitor().isDown()) {
-            return new Outcome.Failed("the server is running: stop it first");
+            return new TaskResult.Failed("the server is running: stop it first");
         }
         RunningLeftovers.end(instance.settings());
         Path data = instance.settings().dataDirectory();
         StateDirectory state = instance.state();
         DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
         if (!state.hasOwnRemains(data) && !(directory instanceof DataDirectory.Empty)) {
-            return new Outcome.Failed("the data directory is not empty: " + directory);
+            return new TaskResult.Failed("the data directory is not empty: " + directory);
         }
         List<ReplicaMethod> methods =
                 instance.configuration().replicaMethods().stream()
@@ -46,7 +46,7 @@ public final class ScriptedCopy {
                         .toList();
         String kept = CopyLeftovers.whyKept(instance.settings(), state, methods);
         if (kept != null) {
-            return new Outcome.Failed(kept);
+            return new TaskResult.Failed(kept);
         }
         instance.old().forgetLost();
         state.forget();
@@ -62,15 +62,15 @@ public final class ScriptedCopy {
                 DataFiles.wipe(data);
             }
             operation.progress("creating the replica by " + method.name());
-            Tool.Result result = new ReplicaScript(instance, method).run(null, operation);
+            Tool.ToolResult result = new ReplicaScript(instance, method).run(null, operation);
             if (ReplicaScript.hasMade(instance, result)) {
                 LOG.info("The replica has been created by {}", method.name());
                 BaseBackup.becomesStandby(instance);
-                return Outcome.DONE;
+                return TaskResult.DONE;
             }
             failure = ReplicaScript.failure(method, result, result.lastLines());
             LOG.warn("{}", failure);
         }
-        return operation.isCancelled() ? Outcome.CANCELLED : new Outcome.Failed(failure);
+        return operation.isCancelled() ? TaskResult.CANCELLED : new TaskResult.Failed(failure);
     }
 }

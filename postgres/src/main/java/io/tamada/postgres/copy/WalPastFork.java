@@ -5,9 +5,9 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
-import io.tamada.postgres.operation.OngoingOperation;
+import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.server.InstanceParts;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class WalPastFork {
                     "could not find any WAL file",
                     "could not find file");
 
-    enum Reach {
+    enum WalExtent {
         WITHIN,
         BEYOND,
         UNKNOWN
@@ -40,29 +40,29 @@ final class WalPastFork {
         this.instance = instance;
     }
 
-    Reach reach(OngoingOperation operation, ControlData control, Lsn point)
+    WalExtent reach(RunningTask operation, ControlData control, Lsn point)
             throws IOException, InterruptedException {
         if (!control.checkpoint().isBefore(point)) {
-            return Reach.BEYOND;
+            return WalExtent.BEYOND;
         }
         Timeline timeline = control.timeline();
         operation.progress("reading its own WAL up to " + point);
-        Reach upTo =
+        WalExtent upTo =
                 read(
                         operation,
                         timeline,
                         List.of("--start=" + control.checkpoint(), "--end=" + point));
-        return upTo == Reach.BEYOND
+        return upTo == WalExtent.BEYOND
                 ? read(operation, timeline, List.of("--start=" + point, "--limit=1"))
                 : upTo;
     }
 
     /// @return `BEYOND` when all that was asked for is there.
-    private Reach read(OngoingOperation operation, Timeline timeline, List<String> range)
+    private WalExtent read(RunningTask operation, Timeline timeline, List<String> range)
             throws IOException, InterruptedException {
-        PostgresSettings settings = instance.settings();
+        InstanceSettings settings = instance.settings();
         List<String> command = new ArrayList<>();
-        command.add(settings.program("pg_waldump").toString());
+        command.add(settings.binary("pg_waldump").toString());
         command.add("--quiet");
         command.add("--path=" + settings.dataDirectory().resolve("pg_wal"));
         command.add("--timeline=" + timeline);
@@ -73,10 +73,12 @@ final class WalPastFork {
                         CleanEnvironment.forTool(),
                         settings.dataDirectory(),
                         instance.state().toolLog("pg_waldump"));
-        Tool.Result result = operation.finish(dump, LIMIT);
+        Tool.ToolResult result = operation.finish(dump, LIMIT);
         if (result.succeeded()) {
-            return Reach.BEYOND;
+            return WalExtent.BEYOND;
         }
-        return ENDS.stream().anyMatch(dump.outputText()::contains) ? Reach.WITHIN : Reach.UNKNOWN;
+        return ENDS.stream().anyMatch(dump.outputText()::contains)
+                ? WalExtent.WITHIN
+                : WalExtent.UNKNOWN;
     }
 }

@@ -3,7 +3,7 @@ package io.tamada.postgres.drill;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -22,16 +22,16 @@ public final class DrillTable implements AutoCloseable {
     private static final String ROLE = "tamada_drill";
     private static final String DROP =
             "DROP TABLE IF EXISTS tamada_drill.writes; DROP SCHEMA IF EXISTS tamada_drill; DROP ROLE IF EXISTS tamada_drill";
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Sessions sessions;
     private final List<Upstream> servers;
-    private final PostgresSettings.Role superuser;
-    private final PostgresSettings.Role role =
-            PostgresSettings.Role.of(ROLE, UUID.randomUUID().toString());
+    private final InstanceSettings.DatabaseRole superuser;
+    private final InstanceSettings.DatabaseRole role =
+            InstanceSettings.DatabaseRole.of(ROLE, UUID.randomUUID().toString());
 
     /// @param servers of all members.
-    public DrillTable(PostgresSettings settings, List<Upstream> servers) throws IOException {
+    public DrillTable(InstanceSettings settings, List<Upstream> servers) throws IOException {
         this.sessions = new Sessions(settings);
         this.servers = servers;
         this.superuser = settings.roles().superuser();
@@ -53,12 +53,13 @@ public final class DrillTable implements AutoCloseable {
         return primary(places, role);
     }
 
-    private Connection primary(List<Upstream> places, PostgresSettings.Role as)
+    private Connection primary(List<Upstream> places, InstanceSettings.DatabaseRole as)
             throws SQLException {
         SQLException last = new SQLException("no member is a primary");
         for (Upstream place : places) {
             try {
-                Connection session = sessions.remote(place, as, Sessions.Kind.ORDINARY, PATIENCE);
+                Connection session =
+                        sessions.remote(place, as, Sessions.SessionKind.ORDINARY, TIMEOUT);
                 if ("f".equals(Sessions.one(session, "SELECT pg_is_in_recovery()"))) {
                     return session;
                 }

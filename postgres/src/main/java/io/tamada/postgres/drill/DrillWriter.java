@@ -19,13 +19,13 @@ public final class DrillWriter {
 
     /// @param interruption the longest time between two acknowledged writes.
     /// @param lost rows that were acknowledged and are gone.
-    public record Outcome(Duration interruption, int acknowledged, int failed, int lost) {}
+    public record DrillResult(Duration interruption, int acknowledged, int failed, int lost) {}
 
     private final DrillTable table;
     private final List<Upstream> places;
     private final List<String> acknowledged = new ArrayList<>();
     private volatile boolean ended;
-    private volatile String trouble = "no answer";
+    private volatile String problem = "no answer";
     private long lastNanos;
     private long longestNanos;
     private int failed;
@@ -51,7 +51,7 @@ public final class DrillWriter {
                     LockSupport.parkNanos(BETWEEN_WRITES.toNanos());
                 }
             } catch (SQLException failure) {
-                trouble = String.valueOf(failure.getMessage());
+                problem = String.valueOf(failure.getMessage());
                 LockSupport.parkNanos(BETWEEN_WRITES.toNanos());
             }
         }
@@ -77,22 +77,22 @@ public final class DrillWriter {
     }
 
     /// Waits for so many more acknowledged writes.
-    public synchronized void awaitWrites(int more, Duration patience)
+    public synchronized void awaitWrites(int more, Duration timeout)
             throws IOException, InterruptedException {
         int wanted = acknowledged.size() + more;
-        long endNanos = System.nanoTime() + patience.toNanos();
+        long endNanos = System.nanoTime() + timeout.toNanos();
         while (acknowledged.size() < wanted) {
             if (System.nanoTime() - endNanos > 0) {
                 throw new IOException(
-                        "the drill cannot write at %s: %s".formatted(places, trouble));
+                        "the drill cannot write at %s: %s".formatted(places, problem));
             }
             TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
         }
     }
 
-    public synchronized Outcome end() throws IOException {
+    public synchronized DrillResult end() throws IOException {
         ended = true;
-        return new Outcome(
+        return new DrillResult(
                 Duration.ofNanos(longestNanos),
                 acknowledged.size(),
                 failed,

@@ -44,7 +44,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
     private static final String FILE = "cluster.json";
     private static final String PATRONIS_FILE = "patroni.dynamic.json";
     private static final Duration RETRY = Duration.ofSeconds(1);
-    private static final Duration LAST_WRITE = Duration.ofSeconds(2);
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path file;
     private final Path dataDirectory;
@@ -180,7 +180,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         closed = true;
         LockSupport.unpark(thread);
         try {
-            thread.join(LAST_WRITE);
+            thread.join(LAST_WRITE_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -262,14 +262,14 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
             json.put("released", true);
         }
         json.put("ttl_ms", record.failsafe().ttl().toMillis());
-        json.put("leader_optime", record.said().optime().value());
-        json.put("taken_timeline", record.said().taken().id());
-        SyncState sync = record.said().sync();
+        json.put("leader_optime", record.leaderState().optime().value());
+        json.put("taken_timeline", record.leaderState().highestTimeline().id());
+        SyncState sync = record.leaderState().sync();
         if (sync != null) {
-            ObjectNode said = json.putObject("sync");
-            said.put("leader", sync.leader());
-            sync.standbys().forEach(said.putArray("standbys")::add);
-            said.put("quorum", sync.quorum());
+            ObjectNode reported = json.putObject("sync");
+            reported.put("leader", sync.leader());
+            sync.standbys().forEach(reported.putArray("standbys")::add);
+            reported.put("quorum", sync.quorum());
         }
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
@@ -300,22 +300,22 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
                     new Timeline(json.path("timeline").asInt(1)),
                     json.path("revision").asLong(),
                     json.has("config") ? json.get("config").asText() : null,
-                    new ClusterRecord.Failsafe(
+                    new ClusterRecord.RecordedFailsafe(
                             json.path("failsafe_mode").asBoolean(),
                             Duration.ofMillis(json.path("ttl_ms").asLong()),
                             json.path("released").asBoolean()),
-                    said(json));
+                    leaderState(json));
         } catch (JsonProcessingException | IllegalArgumentException unreadable) {
             LOG.warn("{} cannot be read: {}", file, unreadable.getMessage());
             return null;
         }
     }
 
-    private static ClusterRecord.Said said(JsonNode json) {
+    private static ClusterRecord.LastLeaderState leaderState(JsonNode json) {
         JsonNode sync = json.path("sync");
         List<String> standbys = new ArrayList<>();
         sync.path("standbys").forEach(name -> standbys.add(name.asText()));
-        return new ClusterRecord.Said(
+        return new ClusterRecord.LastLeaderState(
                 new Lsn(json.path("leader_optime").asLong()),
                 sync.isObject()
                         ? new SyncState(

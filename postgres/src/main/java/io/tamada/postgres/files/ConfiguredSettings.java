@@ -2,7 +2,7 @@ package io.tamada.postgres.files;
 
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,13 +13,13 @@ import java.util.List;
 /// them, as the server's own program reads them (`postgres -C`). The server need not run.
 public final class ConfiguredSettings {
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final Path log;
 
     /// @param log of its own for each of these: two may ask at once.
-    public ConfiguredSettings(PostgresSettings settings, StateDirectory state, String log) {
+    public ConfiguredSettings(InstanceSettings settings, StateDirectory state, String log) {
         this.settings = settings;
         this.log = state.toolLog(log);
     }
@@ -40,7 +40,7 @@ public final class ConfiguredSettings {
         Tool question =
                 Tool.start(
                         List.of(
-                                settings.program("postgres").toString(),
+                                settings.binary("postgres").toString(),
                                 // In the first place it is answered for root, too.
                                 "-C",
                                 name,
@@ -51,7 +51,7 @@ public final class ConfiguredSettings {
                         CleanEnvironment.forTool(),
                         settings.dataDirectory(),
                         log);
-        if (!question.await(ANSWER_WITHIN)) {
+        if (!question.await(RESPONSE_TIMEOUT)) {
             question.kill();
             throw new IOException("postgres -C " + name + " does not answer");
         }

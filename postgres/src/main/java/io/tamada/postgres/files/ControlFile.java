@@ -6,7 +6,7 @@ import io.tamada.core.postgres.ControlState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.process.CleanEnvironment;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// checks the checksum.
 public final class ControlFile {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Before version 17 a reader may meet a half-written file.
     private static final int ATTEMPTS = 3;
@@ -33,35 +33,35 @@ public final class ControlFile {
                     List.of("max_prepared_transactions", "max_prepared_xacts setting"),
                     List.of("max_locks_per_transaction", "max_locks_per_xact setting"));
 
-    sealed interface Reading {}
+    sealed interface ControlFileResult {}
 
     /// @param standbyMinimums what a standby needs at the least, by parameter.
     /// @param segment the WAL file from which recovery would begin: after a shutdown in order that
     ///     of the shutdown checkpoint.
     public record Parsed(
             ControlData data, SortedMap<String, Integer> standbyMinimums, @Nullable String segment)
-            implements Reading {}
+            implements ControlFileResult {}
 
-    record Unreadable(String reason) implements Reading {}
+    record Unreadable(String reason) implements ControlFileResult {}
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
 
-    public ControlFile(PostgresSettings settings) {
+    public ControlFile(InstanceSettings settings) {
         this.settings = settings;
     }
 
-    public Reading read() throws IOException, InterruptedException {
-        Reading reading = readOnce();
+    public ControlFileResult read() throws IOException, InterruptedException {
+        ControlFileResult reading = readOnce();
         for (int attempt = 1; attempt < ATTEMPTS && reading instanceof Unreadable; attempt++) {
             reading = readOnce();
         }
         return reading;
     }
 
-    private Reading readOnce() throws IOException, InterruptedException {
+    private ControlFileResult readOnce() throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(
-                        settings.program("pg_controldata").toString(),
+                        settings.binary("pg_controldata").toString(),
                         "-D",
                         settings.dataDirectory().toString());
         builder.environment().clear();
@@ -70,10 +70,10 @@ public final class ControlFile {
         Process process = builder.start();
         process.getOutputStream().close();
         // The output fits into a pipe, so that the program never waits for us.
-        if (!process.waitFor(PATIENCE)) {
+        if (!process.waitFor(TIMEOUT)) {
             process.destroyForcibly();
             return new Unreadable(
-                    "pg_controldata did not end within " + PATIENCE.toSeconds() + " s");
+                    "pg_controldata did not end within " + TIMEOUT.toSeconds() + " s");
         }
         String text =
                 new String(
@@ -85,7 +85,7 @@ public final class ControlFile {
         return parse(text);
     }
 
-    static Reading parse(String text) {
+    static ControlFileResult parse(String text) {
         SortedMap<String, String> values = new TreeMap<>();
         for (String line : text.lines().toList()) {
             int colon = line.indexOf(':');

@@ -4,7 +4,7 @@ import io.tamada.core.postgres.DataDirectory;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.files.StateDirectory.Mark;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -36,11 +36,11 @@ public final class DirectoryWatch {
     private static final Duration FORGIVEN = Duration.ofSeconds(60);
 
     /// How long those wait who must go on in the end.
-    public static final Duration PATIENCE = Duration.ofSeconds(5);
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private static final Duration VERSION_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(5);
 
     public enum Freshness {
         /// The control file is read again whenever it has changed.
@@ -50,7 +50,7 @@ public final class DirectoryWatch {
         RELAXED
     }
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final StateDirectory state;
     private final ControlFile controlFile;
     private final RestoredBackup backup;
@@ -60,7 +60,7 @@ public final class DirectoryWatch {
     private volatile boolean follower;
     private volatile SortedMap<String, Integer> standbyMinimums = new TreeMap<>();
     private volatile @Nullable String checkpointSegment;
-    private ControlFile.@Nullable Reading control;
+    private ControlFile.@Nullable ControlFileResult control;
     private @Nullable FileTime controlChanged;
     private long controlReadNanos;
     private volatile @Nullable Long unclearSinceNanos;
@@ -70,12 +70,12 @@ public final class DirectoryWatch {
     private final Duration controlFileRest;
     private volatile @Nullable Integer serverMajor;
 
-    public DirectoryWatch(PostgresSettings settings, StateDirectory state) {
+    public DirectoryWatch(InstanceSettings settings, StateDirectory state) {
         this(settings, state, FORGIVEN, CONTROL_FILE_REST);
     }
 
     DirectoryWatch(
-            PostgresSettings settings,
+            InstanceSettings settings,
             StateDirectory state,
             Duration forgiven,
             Duration controlFileRest) {
@@ -131,15 +131,15 @@ public final class DirectoryWatch {
     }
 
     /// The same, but goes on with what was known when the disk does not answer in time.
-    public void refreshWithin(Freshness freshness, Duration patience) {
+    public void refreshWithTimeout(Freshness freshness, Duration timeout) {
         Thread looking =
                 Thread.ofPlatform().name("directory-look").daemon().start(() -> refresh(freshness));
         try {
-            if (!looking.join(patience)) {
+            if (!looking.join(timeout)) {
                 LOG.warn(
                         "{} has not answered for {} s",
                         settings.dataDirectory(),
-                        patience.toSeconds());
+                        timeout.toSeconds());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -151,11 +151,11 @@ public final class DirectoryWatch {
     /// while. The guard of the life before keeps its deadline meanwhile.
     ///
     /// @param runs whether there is a server.
-    public void begin(BooleanSupplier runs, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    public void begin(BooleanSupplier runs, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         refresh(Freshness.EXACT);
         while (unclearSinceNanos != null && System.nanoTime() - end < 0 && runs.getAsBoolean()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             refresh(Freshness.EXACT);
         }
     }
@@ -293,7 +293,7 @@ public final class DirectoryWatch {
                         data,
                         Files.exists(directory.resolve("standby.signal")),
                         knownHere,
-                        backup.look(knownHere),
+                        backup.inspect(knownHere),
                         state.isBootstrapUnused(directory));
             }
         };
@@ -305,8 +305,8 @@ public final class DirectoryWatch {
 
     private @Nullable String missingBinaries() {
         for (String name : new String[] {"postgres", "pg_controldata", "initdb"}) {
-            if (!Files.isExecutable(settings.program(name))) {
-                return settings.program(name)
+            if (!Files.isExecutable(settings.binary(name))) {
+                return settings.binary(name)
                         + " is missing or not executable: install the PostgreSQL server, or set"
                         + " postgresql.bin_dir to where it is";
             }
@@ -357,7 +357,7 @@ public final class DirectoryWatch {
             return "was made by PostgreSQL "
                     + directoryMajor
                     + ", but "
-                    + settings.program("postgres")
+                    + settings.binary("postgres")
                     + " is version "
                     + major
                     + ": set postgresql.bin_dir to the programs of version "
@@ -378,11 +378,11 @@ public final class DirectoryWatch {
         synchronized (inspecting) {
             if (serverMajor == null) {
                 Process process =
-                        new ProcessBuilder(settings.program("postgres").toString(), "--version")
+                        new ProcessBuilder(settings.binary("postgres").toString(), "--version")
                                 .redirectErrorStream(true)
                                 .start();
                 process.getOutputStream().close();
-                if (!process.waitFor(VERSION_PATIENCE)) {
+                if (!process.waitFor(VERSION_TIMEOUT)) {
                     process.destroyForcibly();
                     return 0;
                 }

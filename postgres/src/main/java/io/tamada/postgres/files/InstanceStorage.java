@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The files are named as the server's temporary files are: base backups, pg_rewind and
 /// pg_checksums pass those over. They stay, because pg_rewind minds files that vanish while it
 /// runs.
-public final class InstanceStorage implements StorageProbe.Target {
+public final class InstanceStorage implements StorageProbe.ProbeTarget {
 
     static final String NAME = "pgsql_tmp_tamada";
 

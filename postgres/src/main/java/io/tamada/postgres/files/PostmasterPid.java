@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param pid the postmaster.
 /// @param socketDirectory its first Unix socket directory; empty when it has none.
 /// @param status what it says of itself.
-public record PostmasterPid(long pid, String socketDirectory, Status status) {
+public record PostmasterPid(long pid, String socketDirectory, PostmasterStatus status) {
 
-    public enum Status {
+    public enum PostmasterStatus {
         STARTING,
         /// Accepts connections.
         READY,
@@ -59,11 +59,11 @@ public record PostmasterPid(long pid, String socketDirectory, Status status) {
                 pid,
                 socket,
                 switch (status) {
-                    case "starting" -> Status.STARTING;
-                    case "ready" -> Status.READY;
-                    case "standby" -> Status.STANDBY;
-                    case "stopping" -> Status.STOPPING;
-                    default -> Status.UNKNOWN;
+                    case "starting" -> PostmasterStatus.STARTING;
+                    case "ready" -> PostmasterStatus.READY;
+                    case "standby" -> PostmasterStatus.STANDBY;
+                    case "stopping" -> PostmasterStatus.STOPPING;
+                    default -> PostmasterStatus.UNKNOWN;
                 });
     }
 }

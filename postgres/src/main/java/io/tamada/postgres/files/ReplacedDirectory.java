@@ -3,7 +3,7 @@ package io.tamada.postgres.files;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory.Aside;
 import io.tamada.postgres.files.StateDirectory.Mark;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ public final class ReplacedDirectory {
     private final StateDirectory state;
     private final AtomicBoolean removing = new AtomicBoolean();
 
-    public ReplacedDirectory(PostgresSettings settings, StateDirectory state) {
+    public ReplacedDirectory(InstanceSettings settings, StateDirectory state) {
         this.data = settings.dataDirectory();
         this.state = state;
     }
@@ -37,7 +37,7 @@ public final class ReplacedDirectory {
     /// Moves the directory aside while space permits, and empties it otherwise.
     ///
     /// @param copyBytes how large the copy is going to be; zero when that is not known.
-    public void makeRoom(long copyBytes) throws IOException {
+    public void moveAsideOrWipe(long copyBytes) throws IOException {
         if (DurableFiles.isEmptyOrAbsent(data)) {
             return;
         }
@@ -124,7 +124,7 @@ public final class ReplacedDirectory {
 
     /// The copy has found no room beside it, though it had seemed to fit: what would have been
     /// emptied at once, had that been known, goes now.
-    public void makeWay() throws IOException {
+    public void discardForSpace() throws IOException {
         Aside aside = state.aside();
         if (aside != null) {
             LOG.warn("Removing {}: the new copy has found no room beside it", aside.path());
@@ -134,7 +134,7 @@ public final class ReplacedDirectory {
     }
 
     /// The copy streams: what it has replaced is removed, in the background.
-    public void letGo() throws IOException {
+    public void discard() throws IOException {
         Aside aside = state.aside();
         if (aside == null || !removing.compareAndSet(false, true)) {
             return;

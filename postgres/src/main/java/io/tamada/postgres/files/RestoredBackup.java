@@ -2,7 +2,7 @@ package io.tamada.postgres.files;
 
 import io.tamada.core.postgres.DataDirectory.Backup;
 import io.tamada.platform.files.DurableFiles;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ public final class RestoredBackup {
                     "recovery_target_time",
                     "recovery_target_xid");
 
-    private static final List<String> BESIDE_A_TARGET =
+    private static final List<String> TARGET_OPTIONS =
             List.of(
                     "recovery_target_action",
                     "recovery_target_inclusive",
@@ -47,11 +47,11 @@ public final class RestoredBackup {
 
     private final Path data;
     private final ConfiguredSettings configured;
-    private List<FileTime> lookedAt = List.of();
+    private List<FileTime> inspectedTimes = List.of();
     private Backup found = Backup.NONE;
 
     /// @param configured nobody else asks there.
-    public RestoredBackup(PostgresSettings settings, ConfiguredSettings configured) {
+    public RestoredBackup(InstanceSettings settings, ConfiguredSettings configured) {
         this.data = settings.dataDirectory();
         this.configured = configured;
     }
@@ -59,7 +59,7 @@ public final class RestoredBackup {
     /// What is there now. Programs are asked only when a file has changed.
     ///
     /// @param knownHere whether the server that ran here last was this agent's.
-    Backup look(boolean knownHere) throws IOException, InterruptedException {
+    Backup inspect(boolean knownHere) throws IOException, InterruptedException {
         boolean signal = Files.exists(data.resolve(SIGNAL));
         String label = DurableFiles.readOrNull(data.resolve(LABEL));
         boolean isCopy = label != null && !(knownHere && label.contains(OF_A_PRIMARY));
@@ -76,9 +76,9 @@ public final class RestoredBackup {
             files.add(
                     Files.exists(file) ? Files.getLastModifiedTime(file) : FileTime.fromMillis(0));
         }
-        if (!files.equals(lookedAt)) {
+        if (!files.equals(inspectedTimes)) {
             found = judge(signal);
-            lookedAt = files;
+            inspectedTimes = files;
         }
         return found;
     }
@@ -108,7 +108,7 @@ public final class RestoredBackup {
     public SortedMap<String, String> settings() throws IOException, InterruptedException {
         SortedMap<String, String> recovery = new TreeMap<>();
         List<String> names = new ArrayList<>(TARGETS);
-        names.addAll(BESIDE_A_TARGET);
+        names.addAll(TARGET_OPTIONS);
         names.add(RESTORE_COMMAND);
         for (String name : names) {
             String value = configured.of(name);

@@ -27,7 +27,7 @@ public final class StorageProbe {
     static final Duration LATE_AFTER = Duration.ofSeconds(2);
 
     /// Where to write.
-    interface Target {
+    interface ProbeTarget {
 
         /// Returns when what it has written is on the disk.
         void write() throws IOException;
@@ -40,29 +40,29 @@ public final class StorageProbe {
     }
 
     private final TimeSource time;
-    private final Target target;
+    private final ProbeTarget target;
     private final BooleanSupplier mayWrite;
     private final Supplier<Duration> interval;
-    private final Runnable news;
+    private final Runnable onChange;
     private final Thread thread;
 
     private volatile Storage latest = Storage.UNPROBED;
-    private volatile @Nullable Monotonic begunAt;
+    private volatile @Nullable Monotonic startedAt;
     private volatile boolean closed;
 
     /// @param mayWrite whether there is an instance that nothing is being done to.
-    /// @param news called when trouble has begun or ended.
+    /// @param onChange called when trouble has begun or ended.
     public StorageProbe(
             TimeSource time,
-            Target target,
+            ProbeTarget target,
             BooleanSupplier mayWrite,
             Supplier<Duration> interval,
-            Runnable news) {
+            Runnable onChange) {
         this.time = time;
         this.target = target;
         this.mayWrite = mayWrite;
         this.interval = interval;
-        this.news = news;
+        this.onChange = onChange;
         this.thread = Thread.ofPlatform().name("storage-probe").daemon(true).unstarted(this::probe);
     }
 
@@ -77,13 +77,13 @@ public final class StorageProbe {
 
     public Storage observe() {
         Storage known = latest;
-        Monotonic begun = begunAt;
+        Monotonic begun = startedAt;
         if (begun == null || time.now().isBefore(begun.plus(LATE_AFTER))) {
             return known;
         }
-        Monotonic since = known.troubledSince();
+        Monotonic since = known.failingSince();
         return new Storage(
-                new Storage.Late(since == null ? begun : since), known.data(), known.wal());
+                new Storage.Stalled(since == null ? begun : since), known.data(), known.wal());
     }
 
     private void probe() {
@@ -99,49 +99,49 @@ public final class StorageProbe {
 
     private void write() {
         Monotonic begun = time.now();
-        begunAt = begun;
+        startedAt = begun;
         Storage before = latest;
         Storage after;
         try {
             target.write();
             after = new Storage(new Storage.Good(begun), target.data(), target.wal());
         } catch (IOException failure) {
-            Monotonic since = before.troubledSince();
+            Monotonic since = before.failingSince();
             after =
                     new Storage(
                             new Storage.Failing(reason(failure), since == null ? begun : since),
-                            room(target::data, before.data()),
-                            room(target::wal, before.wal()));
+                            space(target::data, before.data()),
+                            space(target::wal, before.wal()));
         }
         latest = after;
-        begunAt = null;
-        tell(before, after, begun);
-        if ((before.trouble() == null) != (after.trouble() == null)) {
-            news.run();
+        startedAt = null;
+        report(before, after, begun);
+        if ((before.problem() == null) != (after.problem() == null)) {
+            onChange.run();
         }
     }
 
-    private interface Asked {
+    private interface SpaceQuery {
 
-        @Nullable Space ask() throws IOException;
+        @Nullable Space query() throws IOException;
     }
 
     /// Of a storage that has refused a write: what it has now, or had when it last said.
-    private static @Nullable Space room(Asked place, @Nullable Space before) {
+    private static @Nullable Space space(SpaceQuery place, @Nullable Space before) {
         try {
-            return place.ask();
+            return place.query();
         } catch (IOException silent) {
             return before;
         }
     }
 
-    private void tell(Storage before, Storage after, Monotonic begun) {
+    private void report(Storage before, Storage after, Monotonic begun) {
         if (!time.now().isBefore(begun.plus(LATE_AFTER))) {
             LOG.warn("A write to the storage took {} ms", begun.until(time.now()).toMillis());
         }
-        if (after.trouble() != null && before.trouble() == null) {
-            LOG.warn("{}", after.trouble());
-        } else if (after.trouble() == null && before.trouble() != null) {
+        if (after.problem() != null && before.problem() == null) {
+            LOG.warn("{}", after.problem());
+        } else if (after.problem() == null && before.problem() != null) {
             LOG.info("The storage takes writes again");
         }
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// order is restarted and neither stopped nor started. Not thread-safe.
 public final class CallbackWatch {
 
-    public enum Moment {
+    public enum CallbackEvent {
         ON_START,
         ON_STOP,
         ON_RESTART,
@@ -16,29 +16,29 @@ public final class CallbackWatch {
         ON_ROLE_CHANGE;
 
         /// The word in the settings, and the first argument of the script.
-        public String word() {
+        public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /// What a server that answers is in the cluster.
-    public enum Role {
+    public enum CallbackRole {
         PRIMARY,
         REPLICA,
         STANDBY_LEADER;
 
-        private String word() {
+        private String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /// @param role in Patroni's words.
-    public record Call(Moment moment, String role) {}
+    public record CallbackCall(CallbackEvent event, String role) {}
 
     /// The role of a former primary whose server is down and could not be started.
     private static final String DEMOTED = "demoted";
 
-    private String life = "";
+    private String serverRun = "";
     private String role = "";
     private boolean restarting;
 
@@ -46,42 +46,43 @@ public final class CallbackWatch {
     /// when it is asked again.
     ///
     /// @param seenLife differs for each run of the server.
-    public @Nullable Call answers(String seenLife, Role seenRole) {
-        boolean fresh = !seenLife.equals(life);
-        Role as = fresh && seenRole == Role.STANDBY_LEADER ? Role.REPLICA : seenRole;
-        String now = as.word();
+    public @Nullable CallbackCall answers(String seenLife, CallbackRole seenRole) {
+        boolean fresh = !seenLife.equals(serverRun);
+        CallbackRole as =
+                fresh && seenRole == CallbackRole.STANDBY_LEADER ? CallbackRole.REPLICA : seenRole;
+        String now = as.label();
         boolean changed = !role.isEmpty() && !now.equals(role);
-        boolean demoted = changed && as != Role.PRIMARY;
+        boolean demoted = changed && as != CallbackRole.PRIMARY;
         role = now;
-        life = seenLife;
+        serverRun = seenLife;
         if (!fresh) {
-            return changed ? new Call(Moment.ON_ROLE_CHANGE, now) : null;
+            return changed ? new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, now) : null;
         }
         boolean ordered = restarting;
         restarting = false;
         if (demoted) {
-            return new Call(Moment.ON_ROLE_CHANGE, now);
+            return new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, now);
         }
-        return new Call(ordered ? Moment.ON_RESTART : Moment.ON_START, now);
+        return new CallbackCall(ordered ? CallbackEvent.ON_RESTART : CallbackEvent.ON_START, now);
     }
 
     /// The lease was given away because the server cannot be started.
-    public @Nullable Call handedOver() {
-        if (!role.equals(Role.PRIMARY.word())) {
+    public @Nullable CallbackCall steppedDown() {
+        if (!role.equals(CallbackRole.PRIMARY.label())) {
             return null;
         }
         role = DEMOTED;
-        return new Call(Moment.ON_ROLE_CHANGE, DEMOTED);
+        return new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, DEMOTED);
     }
 
     /// The agent has stopped the server.
-    public @Nullable Call stopped(boolean forRestart) {
+    public @Nullable CallbackCall stopped(boolean forRestart) {
         restarting = forRestart;
-        return forRestart || role.isEmpty() ? null : new Call(Moment.ON_STOP, role);
+        return forRestart || role.isEmpty() ? null : new CallbackCall(CallbackEvent.ON_STOP, role);
     }
 
     /// The agent has told the server to read its configuration again.
-    public @Nullable Call reloaded() {
-        return role.isEmpty() ? null : new Call(Moment.ON_RELOAD, role);
+    public @Nullable CallbackCall reloaded() {
+        return role.isEmpty() ? null : new CallbackCall(CallbackEvent.ON_RELOAD, role);
     }
 }

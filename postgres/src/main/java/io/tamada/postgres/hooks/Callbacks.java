@@ -2,9 +2,9 @@ package io.tamada.postgres.hooks;
 
 import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.ScriptRun;
-import io.tamada.postgres.hooks.CallbackWatch.Call;
-import io.tamada.postgres.hooks.CallbackWatch.Moment;
-import io.tamada.postgres.hooks.CallbackWatch.Role;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackCall;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackEvent;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public final class Callbacks implements AutoCloseable {
     static final Duration LIMIT = Duration.ofHours(1);
 
     /// What an agent that ends leaves to the last callback.
-    private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final Supplier<Scripts> scripts;
     private final String scope;
@@ -40,12 +40,12 @@ public final class Callbacks implements AutoCloseable {
         this.restarting = restarting;
     }
 
-    public synchronized void answers(String life, Role role) {
-        call(watch.answers(life, role));
+    public synchronized void answers(String serverRun, CallbackRole role) {
+        call(watch.answers(serverRun, role));
     }
 
-    public synchronized void handedOver() {
-        call(watch.handedOver());
+    public synchronized void steppedDown() {
+        call(watch.steppedDown());
     }
 
     public synchronized void stopped() {
@@ -56,33 +56,34 @@ public final class Callbacks implements AutoCloseable {
         call(watch.reloaded());
     }
 
-    private void call(@Nullable Call call) {
-        String command = call == null ? null : scripts.get().callbacks().get(call.moment().word());
+    private void call(@Nullable CallbackCall call) {
+        String command = call == null ? null : scripts.get().callbacks().get(call.event().label());
         if (call == null || command == null || command.isBlank()) {
             return;
         }
         List<String> words = new ArrayList<>(CommandLine.split(command));
-        words.addAll(List.of(call.moment().word(), call.role(), scope));
-        (call.moment() == Moment.ON_RELOAD ? reloads : others).next(call.moment().word(), words);
+        words.addAll(List.of(call.event().label(), call.role(), scope));
+        (call.event() == CallbackEvent.ON_RELOAD ? reloads : others)
+                .next(call.event().label(), words);
     }
 
     /// Waits for the last callback, which a stop has called a moment ago, but not for long.
     @Override
     public void close() {
-        others.awaitIdle(LAST_WORDS);
+        others.awaitIdle(SHUTDOWN_TIMEOUT);
     }
 
     /// One script at a time.
     private static final class Slot {
 
-        private record Order(String name, List<String> command) {}
+        private record PendingCallback(String name, List<String> command) {}
 
-        private @Nullable Order waiting;
+        private @Nullable PendingCallback waiting;
         private @Nullable ScriptRun running;
         private boolean working;
 
         synchronized void next(String name, List<String> command) {
-            waiting = new Order(name, List.copyOf(command));
+            waiting = new PendingCallback(name, List.copyOf(command));
             if (running != null) {
                 running.kill();
             }
@@ -108,14 +109,14 @@ public final class Callbacks implements AutoCloseable {
         private synchronized @Nullable ScriptRun take() {
             running = null;
             while (waiting != null) {
-                Order order = waiting;
+                PendingCallback request = waiting;
                 waiting = null;
                 try {
-                    ScriptRun started = ScriptRun.start(order.name(), order.command());
+                    ScriptRun started = ScriptRun.start(request.name(), request.command());
                     running = started;
                     return started;
                 } catch (IOException failure) {
-                    LOG.warn("{} cannot be called: {}", order.name(), failure.getMessage());
+                    LOG.warn("{} cannot be called: {}", request.name(), failure.getMessage());
                 }
             }
             working = false;
@@ -123,10 +124,10 @@ public final class Callbacks implements AutoCloseable {
             return null;
         }
 
-        synchronized void awaitIdle(Duration patience) {
-            long end = System.nanoTime() + patience.toNanos();
+        synchronized void awaitIdle(Duration timeout) {
+            long end = System.nanoTime() + timeout.toNanos();
             try {
-                for (long left = patience.toMillis(); working && left > 0; ) {
+                for (long left = timeout.toMillis(); working && left > 0; ) {
                     wait(left);
                     left = (end - System.nanoTime()) / 1_000_000;
                 }

@@ -40,11 +40,11 @@ public final class ArchiveBacklog {
     private static final int KILLED = 128 + PosixKill.SIGKILL;
 
     /// Less than what counts as no progress.
-    static final Duration ONE_SEGMENT_WITHIN = Duration.ofMinutes(2);
+    static final Duration SEGMENT_TIMEOUT = Duration.ofMinutes(2);
 
     /// Waits for the user's command.
-    interface Waiting {
-        Tool.Result finish(Tool started) throws IOException, InterruptedException;
+    interface CommandWaiter {
+        Tool.ToolResult finish(Tool started) throws IOException, InterruptedException;
     }
 
     private final InstanceParts instance;
@@ -60,7 +60,7 @@ public final class ArchiveBacklog {
 
     /// Before a rewind. Ends at the first segment that the archive does not take: the node is to
     /// come back.
-    public void archive(OngoingOperation operation) throws IOException, InterruptedException {
+    public void archive(RunningTask operation) throws IOException, InterruptedException {
         SortedSet<String> segments = ready();
         String command = segments.isEmpty() ? null : command("on", "always");
         if (command == null) {
@@ -73,7 +73,7 @@ public final class ArchiveBacklog {
             }
             operation.progress("archiving " + segment);
             String failure =
-                    archive(command, segment, tool -> operation.finish(tool, ONE_SEGMENT_WITHIN));
+                    archive(command, segment, tool -> operation.finish(tool, SEGMENT_TIMEOUT));
             if (failure != null) {
                 LOG.warn(
                         "{} of {} segments that were never archived stay so; {}",
@@ -87,9 +87,9 @@ public final class ArchiveBacklog {
     }
 
     /// @return why the archive does not take it; null when it has.
-    @Nullable String archive(String command, String segment, Waiting waiting)
+    @Nullable String archive(String command, String segment, CommandWaiter waiting)
             throws IOException, InterruptedException {
-        Tool.Result result =
+        Tool.ToolResult result =
                 waiting.finish(
                         Tool.start(
                                 List.of("/bin/sh", "-c", of(command, segment)),

@@ -2,7 +2,7 @@ package io.tamada.postgres.operation;
 
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,7 +27,7 @@ public final class InitdbLeftovers {
     /// Removes them, where there are any.
     ///
     /// @return why they are left as they are, with what to type; null when all is well.
-    public static @Nullable String remove(PostgresSettings settings, StateDirectory state)
+    public static @Nullable String remove(InstanceSettings settings, StateDirectory state)
             throws IOException {
         if (state.marked() != Mark.INITDB) {
             return null;
@@ -40,7 +40,7 @@ public final class InitdbLeftovers {
                     .formatted(data, state.markFile(Mark.INITDB), data, data);
         }
         LOG.warn("Removing what an interrupted initdb has left in {}", data);
-        Initdb.removeLeftovers(settings, state);
+        InitdbRun.removeLeftovers(settings, state);
         return null;
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Promotion {
 
     /// What remains to be replayed has been received already; this is for a slow disk.
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final long WAIT_ROUND_MILLIS = 5;
 
@@ -65,38 +65,38 @@ public final class Promotion {
         this.checkpoint = checkpoint;
     }
 
-    public Outcome run(OngoingOperation operation) throws IOException, InterruptedException {
+    public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         ServerMonitor monitor = instance.monitor();
         Postmaster postmaster = monitor.postmaster();
         if (postmaster == null) {
-            return new Outcome.Failed("the server is not running");
+            return new TaskResult.Failed("the server is not running");
         }
         ServerStatus before = monitor.status();
         if (before == null) {
-            return new Outcome.Failed("the server does not answer");
+            return new TaskResult.Failed("the server does not answer");
         }
         if (!before.inRecovery()) {
-            return Outcome.DONE;
+            return TaskResult.DONE;
         }
         boolean again = bounds.request().isOf(postmaster);
         String veto = again ? null : veto(operation);
         if (operation.isCancelled()) {
-            return Outcome.CANCELLED;
+            return TaskResult.CANCELLED;
         }
         if (veto != null) {
-            return new Outcome.Vetoed(veto);
+            return new TaskResult.Vetoed(veto);
         }
         settling.settle();
         SkippedTimelines.skip(instance.settings().dataDirectory(), before.timeline(), timeline);
         instance.state().noFollower();
         if (operation.isCancelled()) {
-            return Outcome.CANCELLED;
+            return TaskResult.CANCELLED;
         }
         if (!bounds.covered().getAsBoolean()) {
             // The script, or a machine that stood still, has taken longer than the lease lasts. A
             // server that was asked before may still follow that, which a veto would hide.
             String late = "the lease has run out before the server was asked";
-            return again ? new Outcome.Failed(late) : new Outcome.Vetoed(late);
+            return again ? new TaskResult.Failed(late) : new TaskResult.Vetoed(late);
         }
         bounds.request().note(postmaster);
         // It is for this run of the server, so it need not reach the disk.
@@ -107,48 +107,48 @@ public final class Promotion {
     }
 
     /// @param replayed what the server had replayed when it was asked.
-    private Outcome awaitPrimary(
-            Postmaster postmaster, @Nullable Lsn replayed, OngoingOperation operation)
+    private TaskResult awaitPrimary(
+            Postmaster postmaster, @Nullable Lsn replayed, RunningTask operation)
             throws IOException, InterruptedException {
         ServerMonitor monitor = instance.monitor();
         monitor.pace().hurry();
         try {
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             Lsn reached = replayed;
             while (System.nanoTime() - end < 0) {
                 ServerStatus status = monitor.status();
                 if (status != null && !status.inRecovery()) {
                     instance.configuration().follow(null);
-                    Membership.remember(instance);
+                    MembershipMarker.remember(instance);
                     checkpoint.run();
-                    return Outcome.DONE;
+                    return TaskResult.DONE;
                 }
                 if (status != null && !Objects.equals(status.replayed(), reached)) {
                     // All the WAL that it has comes first, however long that takes.
                     reached = status.replayed();
-                    end = System.nanoTime() + PATIENCE.toNanos();
+                    end = System.nanoTime() + TIMEOUT.toNanos();
                 }
                 if (monitor.postmaster() != postmaster) {
-                    return new Outcome.Failed("the server has exited while it was promoted");
+                    return new TaskResult.Failed("the server has exited while it was promoted");
                 }
                 if (operation.isCancelled()) {
-                    return Outcome.CANCELLED;
+                    return TaskResult.CANCELLED;
                 }
                 TimeUnit.MILLISECONDS.sleep(WAIT_ROUND_MILLIS);
             }
         } finally {
             monitor.pace().relax();
         }
-        return new Outcome.Failed(
+        return new TaskResult.Failed(
                 "the server has not left recovery, and has replayed nothing for "
-                        + PATIENCE.toSeconds()
+                        + TIMEOUT.toSeconds()
                         + " s");
     }
 
     /// Runs the user's script while the lease is renewed and nobody leads.
     ///
     /// @return why the server is not to be promoted; null when nothing speaks against it.
-    private @Nullable String veto(OngoingOperation operation) throws InterruptedException {
+    private @Nullable String veto(RunningTask operation) throws InterruptedException {
         String command = instance.scripts().get().prePromote();
         if (command == null || command.isBlank()) {
             return null;

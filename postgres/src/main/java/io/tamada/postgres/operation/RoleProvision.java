@@ -6,16 +6,16 @@ import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.config.ConnInfo;
-import io.tamada.postgres.config.LiveConfiguration.Part;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.config.RewindPrivileges;
 import io.tamada.postgres.hooks.CallbackWatch;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.BootstrapUser;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.BootstrapUser;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -36,7 +36,7 @@ import org.postgresql.core.Utils;
 /// no password is changed.
 public final class RoleProvision {
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration HOOK_LIMIT = Duration.ofHours(1);
 
     /// Keeps statements with passwords out of the server's log, and the bootstrap from waiting
@@ -51,7 +51,7 @@ public final class RoleProvision {
                     "SET log_parameter_max_length_on_error TO 0",
                     "SET pg_stat_statements.track_utility TO off");
 
-    private enum Existing {
+    private enum ExistingRole {
         ALTERED,
         LEFT
     }
@@ -62,33 +62,33 @@ public final class RoleProvision {
         this.instance = instance;
     }
 
-    public Outcome run(OngoingOperation operation) throws IOException, InterruptedException {
+    public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         ServerStatus status = instance.monitor().status();
         if (status == null || status.inRecovery()) {
-            return new Outcome.Failed("roles are created on a primary that answers");
+            return new TaskResult.Failed("roles are created on a primary that answers");
         }
-        PostgresSettings settings = instance.settings();
-        Role superuser = settings.roles().superuser();
+        InstanceSettings settings = instance.settings();
+        DatabaseRole superuser = settings.roles().superuser();
         boolean bootstrap = instance.state().isBootstrapPending();
         try (Connection connection =
-                instance.sessions().local(superuser, Kind.ORDINARY, ANSWER_WITHIN)) {
+                instance.sessions().local(superuser, SessionKind.ORDINARY, RESPONSE_TIMEOUT)) {
             for (String statement : QUIET) {
                 execute(connection, statement);
             }
             operation.progress("creating roles");
             if (bootstrap) {
-                createRole(connection, superuser, "SUPERUSER", Existing.ALTERED);
+                createRole(connection, superuser, "SUPERUSER", ExistingRole.ALTERED);
                 String failure = runHook(operation, connection.getCatalog());
                 if (failure != null) {
                     return operation.isCancelled()
-                            ? Outcome.CANCELLED
-                            : new Outcome.Failed(failure);
+                            ? TaskResult.CANCELLED
+                            : new TaskResult.Failed(failure);
                 }
             }
-            Existing existing = bootstrap ? Existing.ALTERED : Existing.LEFT;
-            Role replication = settings.roles().replication();
+            ExistingRole existing = bootstrap ? ExistingRole.ALTERED : ExistingRole.LEFT;
+            DatabaseRole replication = settings.roles().replication();
             createRole(connection, replication, "REPLICATION", existing);
-            Role rewind = settings.roles().rewind();
+            DatabaseRole rewind = settings.roles().rewind();
             if (rewind != null && !rewind.name().equals(superuser.name())) {
                 if (!rewind.name().equals(replication.name())) {
                     createRole(connection, rewind, "", existing);
@@ -99,34 +99,36 @@ public final class RoleProvision {
                 createUsers(connection);
                 endBootstrap();
             }
-            return Outcome.DONE;
+            return TaskResult.DONE;
         } catch (SQLException failure) {
-            return new Outcome.Failed(
+            return new TaskResult.Failed(
                     Sessions.explain(
                             failure, superuser, "superuser", instance.sessions().localAddress()));
         }
     }
 
     /// Makes a role of the agent's own, or sets its password anew.
-    public static void provide(Connection connection, Role role, String attributes)
+    public static void provide(Connection connection, DatabaseRole role, String attributes)
             throws SQLException {
         execute(connection, String.join(";", QUIET));
-        createRole(connection, role, attributes, Existing.ALTERED);
+        createRole(connection, role, attributes, ExistingRole.ALTERED);
     }
 
     private void endBootstrap() throws IOException, InterruptedException {
         instance.state().bootstrapDone();
         Postmaster postmaster = instance.monitor().postmaster();
-        if (instance.configuration().write(Part.PRIMARY).changed() && postmaster != null) {
+        if (instance.configuration().write(ServerRole.PRIMARY).changed() && postmaster != null) {
             postmaster.signal(PosixKill.SIGHUP);
         }
         ServerStatus status = instance.monitor().status();
         if (status != null) {
-            instance.callbacks().answers(status.postmasterStart(), CallbackWatch.Role.PRIMARY);
+            instance.callbacks()
+                    .answers(status.postmasterStart(), CallbackWatch.CallbackRole.PRIMARY);
         }
     }
 
-    private static void allowRewind(Connection connection, Role rewind) throws SQLException {
+    private static void allowRewind(Connection connection, DatabaseRole rewind)
+            throws SQLException {
         for (String grant : RewindPrivileges.grants(rewind)) {
             execute(connection, grant);
         }
@@ -136,17 +138,17 @@ public final class RoleProvision {
         for (BootstrapUser user : instance.settings().bootstrap().users()) {
             createRole(
                     connection,
-                    Role.of(user.name(), user.password()),
+                    DatabaseRole.of(user.name(), user.password()),
                     String.join(" ", user.options()).toUpperCase(Locale.ROOT),
-                    Existing.ALTERED);
+                    ExistingRole.ALTERED);
         }
     }
 
     private static void createRole(
-            Connection connection, Role role, String attributes, Existing existing)
+            Connection connection, DatabaseRole role, String attributes, ExistingRole existing)
             throws SQLException {
         boolean exists = exists(connection, role.name());
-        if (exists && existing == Existing.LEFT) {
+        if (exists && existing == ExistingRole.LEFT) {
             return;
         }
         List<String> words = new ArrayList<>(List.of(attributes.split("\\s+", -1)));
@@ -199,9 +201,9 @@ public final class RoleProvision {
     ///
     /// @param database one that is there.
     /// @return why it has failed, or null.
-    private @Nullable String runHook(OngoingOperation operation, String database)
+    private @Nullable String runHook(RunningTask operation, String database)
             throws IOException, InterruptedException {
-        PostgresSettings settings = instance.settings();
+        InstanceSettings settings = instance.settings();
         String hook = settings.bootstrap().postBootstrap();
         if (hook == null || hook.isBlank()) {
             return null;
@@ -218,7 +220,7 @@ public final class RoleProvision {
         Map<String, String> environment = CleanEnvironment.forServer();
         environment.put("PGPASSFILE", passfile.toString());
         environment.put("PGOPTIONS", "-c synchronous_commit=local -c statement_timeout=0");
-        Tool.Result result =
+        Tool.ToolResult result =
                 operation.finish(
                         Tool.ofUser(
                                 command, environment, instance.state().toolLog("post_bootstrap")),

@@ -1,7 +1,7 @@
 package io.tamada.postgres.operation;
 
 import io.tamada.platform.os.PosixKill;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -21,16 +21,16 @@ public final class RunningLeftovers {
 
     private RunningLeftovers() {}
 
-    public static void mark(Map<String, String> environment, PostgresSettings settings) {
+    public static void mark(Map<String, String> environment, InstanceSettings settings) {
         environment.put(FILLS, settings.dataDirectory().toString());
     }
 
-    public static void end(PostgresSettings settings) throws IOException {
+    public static void end(InstanceSettings settings) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path entry : entries) {
                 if (worksOn(entry, settings.dataDirectory())
                         || fills(entry, settings.dataDirectory())) {
-                    PosixKill.Sent _ =
+                    PosixKill.SignalResult _ =
                             PosixKill.signal(
                                     Long.parseLong(entry.getFileName().toString()),
                                     PosixKill.SIGKILL);

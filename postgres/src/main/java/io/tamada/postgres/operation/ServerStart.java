@@ -2,17 +2,17 @@ package io.tamada.postgres.operation;
 
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.DataDirectory.Backup;
-import io.tamada.core.postgres.Operation;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.Tool;
-import io.tamada.postgres.config.LiveConfiguration.Part;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
+import io.tamada.postgres.config.ServerDirectories;
 import io.tamada.postgres.config.ServerParameters;
-import io.tamada.postgres.config.ServerPlaces;
-import io.tamada.postgres.config.ServerWords;
+import io.tamada.postgres.config.StartupMessages;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
 import io.tamada.postgres.files.PostmasterPid;
@@ -25,7 +25,7 @@ import io.tamada.postgres.server.OrphanedProcesses;
 import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.ServerMonitor;
 import io.tamada.postgres.server.StaleLock;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,19 +77,19 @@ public final class ServerStart {
                     "directory \"/");
 
     private final InstanceParts instance;
-    private final Part part;
+    private final ServerRole part;
     private final @Nullable Upstream upstream;
     private long ownLogBytes;
     private @Nullable Path collectorsLog;
     private long collectorsLogBytes;
 
-    public ServerStart(InstanceParts instance, Part part, @Nullable Upstream upstream) {
+    public ServerStart(InstanceParts instance, ServerRole part, @Nullable Upstream upstream) {
         this.instance = instance;
         this.part = part;
         this.upstream = upstream;
     }
 
-    public Outcome run(OngoingOperation operation) throws IOException, InterruptedException {
+    public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         ServerMonitor monitor = instance.monitor();
         Postmaster running = monitor.postmaster();
         if (running == null) {
@@ -99,16 +99,16 @@ public final class ServerStart {
         if (running == null) {
             DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
             if (!(directory instanceof DataDirectory.Ready)) {
-                return new Outcome.Failed("there is no instance to start: " + directory);
+                return new TaskResult.Failed("there is no instance to start: " + directory);
             }
             operation.progress("waiting for processes of the former run");
             OrphanedProcesses.end(instance.processes(), operation::isCancelled);
             if (operation.isCancelled()) {
-                return Outcome.CANCELLED;
+                return TaskResult.CANCELLED;
             }
             letTheEndBeSeen();
             StaleLock.forget(instance.settings().dataDirectory());
-            if (part == Part.STANDBY) {
+            if (part == ServerRole.STANDBY) {
                 UnarchivedWal.note(instance, operation);
             }
             operation.progress("starting");
@@ -138,9 +138,12 @@ public final class ServerStart {
     /// A standby that runs already is pointed at the upstream by reload.
     private void repoint(Postmaster running) throws IOException, InterruptedException {
         ServerStatus status = instance.monitor().status();
-        if (part == Part.STANDBY && upstream != null && status != null && status.inRecovery()) {
+        if (part == ServerRole.STANDBY
+                && upstream != null
+                && status != null
+                && status.inRecovery()) {
             instance.configuration().follow(upstream);
-            if (instance.configuration().write(Part.STANDBY).changed()) {
+            if (instance.configuration().write(ServerRole.STANDBY).changed()) {
                 running.signal(PosixKill.SIGHUP);
             }
         }
@@ -150,7 +153,7 @@ public final class ServerStart {
         boolean isBackup =
                 instance.directory().latest() instanceof DataDirectory.Ready data
                         && data.backup() != Backup.NONE;
-        if (part == Part.PRIMARY) {
+        if (part == ServerRole.PRIMARY) {
             instance.state().noFollower();
             takeUp(instance.directory().latest());
         } else {
@@ -162,9 +165,9 @@ public final class ServerStart {
             }
         }
         instance.progressCounter().restart();
-        instance.configuration().follow(part == Part.STANDBY ? upstream : null);
+        instance.configuration().follow(part == ServerRole.STANDBY ? upstream : null);
         ServerParameters parameters = instance.configuration().write(part).parameters();
-        if (isBackup && part == Part.STANDBY) {
+        if (isBackup && part == ServerRole.STANDBY) {
             instance.configuration()
                     .restoresByFiles(
                             !new ConfiguredSettings(
@@ -177,10 +180,10 @@ public final class ServerStart {
         Path data = instance.settings().dataDirectory();
         StaleLock.forgetSockets(
                 instance.settings(),
-                ServerPlaces.make(data, parameters.all()),
+                ServerDirectories.make(data, parameters.all()),
                 instance.processes());
         Path log = instance.state().serverLog();
-        noteFormerWords(log);
+        notePreviousOutput(log);
         Process process =
                 Postmaster.spawn(
                         instance.settings(),
@@ -189,7 +192,7 @@ public final class ServerStart {
                         StaleLock.pretendAncestor(data, instance.processes()));
         LOG.info(
                 "Started PostgreSQL as {}, pid {}",
-                part == Part.PRIMARY ? "a primary" : "a standby",
+                part == ServerRole.PRIMARY ? "a primary" : "a standby",
                 process.pid());
         return instance.monitor().adopt(process.pid());
     }
@@ -235,7 +238,7 @@ public final class ServerStart {
         // A promotion that was asked for in the former run must not happen in this one.
         DurableFiles.remove(data.resolve("promote"));
         SkippedTimelines.forgetUnused(data);
-        if (part == Part.PRIMARY && instance.state().isRestored()) {
+        if (part == ServerRole.PRIMARY && instance.state().isRestored()) {
             recover(data);
             return;
         }
@@ -265,7 +268,7 @@ public final class ServerStart {
 
     /// On the command line, controlled parameters are out of reach of ALTER SYSTEM.
     private List<String> arguments(ServerParameters parameters) {
-        PostgresSettings settings = instance.settings();
+        InstanceSettings settings = instance.settings();
         List<String> arguments = new ArrayList<>();
         arguments.add("-D");
         arguments.add(settings.dataDirectory().toString());
@@ -277,13 +280,13 @@ public final class ServerStart {
         return arguments;
     }
 
-    private Outcome awaitAnswer(OngoingOperation operation, @Nullable Postmaster started)
+    private TaskResult awaitAnswer(RunningTask operation, @Nullable Postmaster started)
             throws IOException, InterruptedException {
         ServerMonitor monitor = instance.monitor();
         while (started != null && monitor.postmaster() == started) {
             ServerStatus status = monitor.status();
             boolean recovers =
-                    part == Part.PRIMARY
+                    part == ServerRole.PRIMARY
                             && instance.state().isRestored()
                             && status != null
                             && status.inRecovery();
@@ -292,10 +295,10 @@ public final class ServerStart {
             }
             String waits = status == null ? null : status.whyReplayWaits();
             if (waits != null) {
-                return new Outcome.Failed(waits);
+                return new TaskResult.Failed(waits);
             }
             if (operation.isCancelled()) {
-                return Outcome.CANCELLED;
+                return TaskResult.CANCELLED;
             }
             if (status != null && status.replayPaused()) {
                 // Whoever looks at the data may take the time that it takes.
@@ -307,7 +310,7 @@ public final class ServerStart {
             }
             TimeUnit.MILLISECONDS.sleep(WAIT_ROUND_MILLIS);
         }
-        return new Outcome.Failed("the server has exited: " + lastWords());
+        return new TaskResult.Failed("the server has exited: " + lastOutput());
     }
 
     private static String progress(@Nullable PostmasterPid file, ServerMonitor monitor) {
@@ -318,50 +321,53 @@ public final class ServerStart {
             case STARTING, UNKNOWN -> "starting: recovering what the log holds";
             case STANDBY -> "starting: not consistent yet, or hot_standby is off";
             case READY ->
-                    monitor.complaint().isEmpty()
+                    monitor.lastError().isEmpty()
                             ? "accepting connections"
-                            : "does not let the agent in: " + monitor.complaint();
+                            : "does not let the agent in: " + monitor.lastError();
             case STOPPING -> "stopping";
         };
     }
 
-    private Outcome verdict(ServerStatus status) throws IOException, InterruptedException {
+    private TaskResult verdict(ServerStatus status) throws IOException, InterruptedException {
         return switch (part) {
             case PRIMARY -> {
                 if (status.inRecovery()) {
-                    yield new Outcome.Failed("the server runs as a standby: stop it first");
+                    yield new TaskResult.Failed("the server runs as a standby: stop it first");
                 }
                 if (instance.state().isRestored()) {
                     instance.state().recovered();
-                    instance.configuration().write(Part.PRIMARY);
+                    instance.configuration().write(ServerRole.PRIMARY);
                 }
-                Membership.remember(instance);
-                yield Outcome.DONE;
+                MembershipMarker.remember(instance);
+                yield TaskResult.DONE;
             }
             case STANDBY ->
                     status.inRecovery()
-                            ? Outcome.DONE
-                            : new Outcome.Failed("the server runs as a primary: stop it first");
+                            ? TaskResult.DONE
+                            : new TaskResult.Failed("the server runs as a primary: stop it first");
         };
     }
 
     /// Whether a start has failed because recovery did, which is the data's fault, or before that.
     /// What is said in another language than English counts as the latter: data are not replaced
     /// on a guess.
-    public static @Nullable Trouble trouble(Operation last) {
-        if (!(last instanceof Operation.Failed failed)
-                || failed.kind() != Operation.Kind.START_AS_STANDBY) {
+    public static @Nullable RecoveryProblem problem(ServerTask last) {
+        if (!(last instanceof ServerTask.Failed failed)
+                || failed.kind() != ServerTask.TaskKind.START_AS_STANDBY) {
             return null;
         }
         boolean recoveryFails =
                 failed.reason().contains("startup process")
                         && NOT_THE_DATAS_FAULT.stream().noneMatch(failed.reason()::contains);
-        return new Trouble(
-                recoveryFails ? Trouble.Kind.RECOVERY_FAILS : Trouble.Kind.OTHER, failed.reason());
+        return new RecoveryProblem(
+                recoveryFails
+                        ? RecoveryProblem.ProblemKind.RECOVERY_FAILS
+                        : RecoveryProblem.ProblemKind.OTHER,
+                failed.reason());
     }
 
     /// What a former run has printed says nothing about this one.
-    private void noteFormerWords(Path ownLog) throws IOException {
+    private void notePreviousOutput(Path ownLog) throws IOException {
         ownLogBytes = Files.exists(ownLog) ? Files.size(ownLog) : 0;
         collectorsLog = collectorsLog();
         collectorsLogBytes = collectorsLog == null ? 0 : Files.size(collectorsLog);
@@ -370,17 +376,17 @@ public final class ServerStart {
     }
 
     /// The last lines of our own file, or of the logging collector's, which takes over early.
-    private String lastWords() throws IOException {
+    private String lastOutput() throws IOException {
         Path collected = collectorsLog();
         if (collected != null) {
-            return words(collected, collected.equals(collectorsLog) ? collectorsLogBytes : 0);
+            return messages(collected, collected.equals(collectorsLog) ? collectorsLogBytes : 0);
         }
         Path log = instance.state().serverLog();
-        return Files.exists(log) ? words(log, ownLogBytes) : "see the agent's own output";
+        return Files.exists(log) ? messages(log, ownLogBytes) : "see the agent's own output";
     }
 
-    private static String words(Path log, long from) throws IOException {
-        String words = ServerWords.of(Tool.lines(log, from));
+    private static String messages(Path log, long from) throws IOException {
+        String words = StartupMessages.of(Tool.lines(log, from));
         return words.isEmpty() ? Tool.lastLines(log, from) : words;
     }
 

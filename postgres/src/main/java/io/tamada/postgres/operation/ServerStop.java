@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerStop {
 
     /// After SIGQUIT the server has this long; then SIGKILL ends every process of it.
-    static final Duration QUIT_PATIENCE = Duration.ofSeconds(2);
+    static final Duration QUIT_TIMEOUT = Duration.ofSeconds(2);
 
     /// A stop that has not begun its checkpoint after 15 s is made immediate, whatever it waits
     /// for.
@@ -46,21 +46,21 @@ public final class ServerStop {
         this.mode = mode;
     }
 
-    public Outcome run(OngoingOperation operation) throws InterruptedException {
+    public TaskResult run(RunningTask operation) throws InterruptedException {
         if (instance.monitor().postmaster() != null && mode.get() == StopMode.FAST) {
             beforeStop(operation);
         }
         boolean ran = instance.monitor().postmaster() != null;
-        Outcome outcome = stop(operation);
-        if (ran && outcome instanceof Outcome.Done) {
+        TaskResult result = stop(operation);
+        if (ran && result instanceof TaskResult.Done) {
             instance.callbacks().stopped();
         }
-        return outcome;
+        return result;
     }
 
     /// The user's last word before a server goes down in order. A stop that must be immediate does
     /// not wait for it, and the server stops whatever it says.
-    private void beforeStop(OngoingOperation operation) throws InterruptedException {
+    private void beforeStop(RunningTask operation) throws InterruptedException {
         String command = instance.scripts().get().beforeStop();
         if (command == null || command.isBlank()) {
             return;
@@ -80,7 +80,7 @@ public final class ServerStop {
         }
     }
 
-    private Outcome stop(OngoingOperation operation) throws InterruptedException {
+    private TaskResult stop(RunningTask operation) throws InterruptedException {
         Postmaster postmaster = instance.monitor().postmaster();
         if (postmaster == null) {
             postmaster = instance.monitor().findPostmaster();
@@ -88,8 +88,8 @@ public final class ServerStop {
         if (postmaster == null) {
             operation.progress("ending processes without a postmaster");
             return instance.processes().killAll()
-                    ? Outcome.DONE
-                    : new Outcome.Failed("some processes do not die: is a disk hung?");
+                    ? TaskResult.DONE
+                    : new TaskResult.Failed("some processes do not die: is a disk hung?");
         }
         ShutdownWatch watch = new ShutdownWatch(instance, postmaster, recipients);
         instance.monitor().stopping();
@@ -108,10 +108,10 @@ public final class ServerStop {
                 askedNanos = now;
                 postmaster.signal(signal(asked));
             }
-            if (asked == StopMode.IMMEDIATE && now - askedNanos > QUIT_PATIENCE.toNanos()) {
+            if (asked == StopMode.IMMEDIATE && now - askedNanos > QUIT_TIMEOUT.toNanos()) {
                 operation.progress("killing every process");
                 if (!instance.processes().killAll()) {
-                    return new Outcome.Failed("some processes do not die: is a disk hung?");
+                    return new TaskResult.Failed("some processes do not die: is a disk hung?");
                 }
             }
             if (now - toldNanos >= PROGRESS_NANOS) {
@@ -120,7 +120,7 @@ public final class ServerStop {
                         asked + " stop, " + instance.processes().find().size() + " processes left");
             }
         }
-        return Outcome.DONE;
+        return TaskResult.DONE;
     }
 
     private static int signal(StopMode mode) {

@@ -183,7 +183,7 @@ final class ShutdownWatch {
                         Objects.requireNonNullElse(sender.name(), ""),
                         Objects.requireNonNull(running.get(sender.pid())).title());
             }
-            askToExit(sender.pid());
+            requestExit(sender.pid());
         }
     }
 
@@ -213,7 +213,7 @@ final class ShutdownWatch {
                         + " is kept and will be archived later",
                 archiver.pid(),
                 archiver.title());
-        askToExit(archiver.pid());
+        requestExit(archiver.pid());
     }
 
     /// All processes are stopped before any is killed. Otherwise a shell could continue after the
@@ -233,7 +233,7 @@ final class ShutdownWatch {
                         .collect(Collectors.joining(", "));
         for (int signal : List.of(PosixKill.SIGSTOP, PosixKill.SIGKILL)) {
             for (ProcessHandle process : command) {
-                PosixKill.Sent _ = PosixKill.signal(process.pid(), signal);
+                PosixKill.SignalResult _ = PosixKill.signal(process.pid(), signal);
             }
         }
         LOG.warn(
@@ -249,9 +249,9 @@ final class ShutdownWatch {
                 .orElse("unknown program");
     }
 
-    private static void askToExit(long pid) {
-        PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGTERM);
-        PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGCONT);
+    private static void requestExit(long pid) {
+        PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGTERM);
+        PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGCONT);
     }
 
     private static boolean hasPassed(long sinceNanos, Duration time) {

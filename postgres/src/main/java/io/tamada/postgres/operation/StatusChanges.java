@@ -1,8 +1,8 @@
 package io.tamada.postgres.operation;
 
-import io.tamada.core.postgres.Operation.Kind;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.postgres.hooks.CallbackWatch.Role;
+import io.tamada.core.postgres.ServerTask.TaskKind;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
 import java.io.IOException;
@@ -17,12 +17,12 @@ public final class StatusChanges {
     private static final Logger LOG = LoggerFactory.getLogger(StatusChanges.class);
 
     private final InstanceParts instance;
-    private final OperationRunner operations;
+    private final ServerTaskRunner operations;
     private final ServerCommands commands;
     private volatile boolean leadsStandbyCluster;
 
     public StatusChanges(
-            InstanceParts instance, OperationRunner operations, ServerCommands commands) {
+            InstanceParts instance, ServerTaskRunner operations, ServerCommands commands) {
         this.instance = instance;
         this.operations = operations;
         this.commands = commands;
@@ -41,16 +41,19 @@ public final class StatusChanges {
         if (status == null || instance.state().isBootstrapPending()) {
             return;
         }
-        Role standby = leadsStandbyCluster ? Role.STANDBY_LEADER : Role.REPLICA;
+        CallbackRole standby =
+                leadsStandbyCluster ? CallbackRole.STANDBY_LEADER : CallbackRole.REPLICA;
         instance.callbacks()
-                .answers(status.postmasterStart(), status.inRecovery() ? standby : Role.PRIMARY);
+                .answers(
+                        status.postmasterStart(),
+                        status.inRecovery() ? standby : CallbackRole.PRIMARY);
     }
 
     /// After each change that the monitor sees.
     public void seen() {
         ServerStatus status = instance.monitor().status();
         callBack(status);
-        if (status != null || instance.monitor().isShutOut()) {
+        if (status != null || instance.monitor().isLockedOut()) {
             commands.answering();
         }
         if (status != null && status.streaming()) {
@@ -76,14 +79,14 @@ public final class StatusChanges {
 
     /// A standby that streams from where we have pointed it is a member of this cluster.
     private void rememberStreaming(ServerStatus status) throws IOException {
-        Kind kind = operations.runningKind();
-        boolean staysStandby = kind == null || kind == Kind.START_AS_STANDBY;
+        TaskKind kind = operations.runningKind();
+        boolean staysStandby = kind == null || kind == TaskKind.START_AS_STANDBY;
         if (staysStandby
                 && status.upstream() != null
                 && status.upstream().equals(instance.configuration().upstream())) {
-            Membership.remember(instance);
+            MembershipMarker.remember(instance);
             instance.state().follower();
-            instance.old().letGo();
+            instance.old().discard();
         }
     }
 

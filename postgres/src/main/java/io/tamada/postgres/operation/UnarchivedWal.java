@@ -26,8 +26,8 @@ public final class UnarchivedWal implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnarchivedWal.class);
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(16);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(16);
     private static final String LOG_NAME = "owed-archive";
 
     /// How long a demotion waits for one segment if the two sites are connected by streaming.
@@ -37,14 +37,14 @@ public final class UnarchivedWal implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
 
     /// A full disk would end the standby; a share of it.
-    private static final long LEAST_FREE = 10;
+    private static final long MIN_FREE = 10;
 
     private final InstanceParts instance;
     private final BooleanSupplier isBusy;
     private final Runnable settled;
     private final ArchiveBacklog backlog;
     private final Thread thread;
-    private String told = "";
+    private String logged = "";
     private volatile boolean closed;
 
     /// @param isBusy whether something else is done with the data directory.
@@ -69,7 +69,7 @@ public final class UnarchivedWal implements AutoCloseable {
 
     /// Must be called before a server is started as a standby: what is marked as ready then was a
     /// primary's to archive.
-    static void note(InstanceParts instance, OngoingOperation operation)
+    static void note(InstanceParts instance, RunningTask operation)
             throws IOException, InterruptedException {
         StateDirectory state = instance.state();
         if (!(instance.directory().latest() instanceof DataDirectory.Ready data)
@@ -98,9 +98,7 @@ public final class UnarchivedWal implements AutoCloseable {
             // segment, which is not full, it would begin its timeline before the end of this one.
             owed.add(last);
             Duration timeout =
-                    Upstream.of(remote) == null
-                            ? ArchiveBacklog.ONE_SEGMENT_WITHIN
-                            : DEMOTION_TIMEOUT;
+                    Upstream.of(remote) == null ? ArchiveBacklog.SEGMENT_TIMEOUT : DEMOTION_TIMEOUT;
             while (!owed.isEmpty() && !operation.isCancelled()) {
                 String segment = owed.first();
                 operation.progress("archiving " + segment);
@@ -166,15 +164,15 @@ public final class UnarchivedWal implements AutoCloseable {
     }
 
     private void run() {
-        Duration pause = SHORTEST_PAUSE;
+        Duration pause = MIN_RETRY_DELAY;
         while (!closed) {
             try {
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
                 if (!instance.state().owesWal()) {
-                    pause = instance.monitor().rests() ? LONGEST_PAUSE : SHORTEST_PAUSE;
+                    pause = instance.monitor().rests() ? MAX_RETRY_DELAY : MIN_RETRY_DELAY;
                 } else if (!isBusy.getAsBoolean()) {
                     settle();
-                    pause = pause.equals(LONGEST_PAUSE) ? pause : pause.multipliedBy(2);
+                    pause = pause.equals(MAX_RETRY_DELAY) ? pause : pause.multipliedBy(2);
                 }
             } catch (InterruptedException _) {
                 return;
@@ -197,7 +195,7 @@ public final class UnarchivedWal implements AutoCloseable {
         }
         SortedSet<String> owed = new TreeSet<>(instance.state().owedWal());
         String failure = archive(owed);
-        if (failure != null && !isRoomLeft()) {
+        if (failure != null && !hasFreeSpace()) {
             LOG.error(
                     "The disk fills up, so that WAL is removed again that the archive does not have:"
                             + " {} segments from {} on; {}",
@@ -205,9 +203,9 @@ public final class UnarchivedWal implements AutoCloseable {
                     owed.first(),
                     failure);
             owed.clear();
-        } else if (failure != null && !failure.equals(told)) {
+        } else if (failure != null && !failure.equals(logged)) {
             LOG.warn("{} segments are yet to be archived; {}", owed.size(), failure);
-            told = failure;
+            logged = failure;
         }
         instance.state().owesWal(owed);
         if (owed.isEmpty()) {
@@ -231,7 +229,7 @@ public final class UnarchivedWal implements AutoCloseable {
                         backlog.archive(
                                 command,
                                 segment,
-                                tool -> await(tool, ArchiveBacklog.ONE_SEGMENT_WITHIN));
+                                tool -> await(tool, ArchiveBacklog.SEGMENT_TIMEOUT));
                 if (failure != null) {
                     return failure;
                 }
@@ -247,7 +245,7 @@ public final class UnarchivedWal implements AutoCloseable {
         return null;
     }
 
-    private static Tool.Result await(Tool started, Duration timeout)
+    private static Tool.ToolResult await(Tool started, Duration timeout)
             throws IOException, InterruptedException {
         try {
             var _ = started.await(timeout);
@@ -260,8 +258,8 @@ public final class UnarchivedWal implements AutoCloseable {
         return started.result();
     }
 
-    private boolean isRoomLeft() throws IOException {
+    private boolean hasFreeSpace() throws IOException {
         FileStore disk = Files.getFileStore(instance.settings().dataDirectory().resolve("pg_wal"));
-        return disk.getUsableSpace() > disk.getTotalSpace() / LEAST_FREE;
+        return disk.getUsableSpace() > disk.getTotalSpace() / MIN_FREE;
     }
 }

@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 public final class ClientRules {
 
     /// From the least strict method to the strictest.
-    private enum Method {
+    private enum AuthMethod {
         /// Accepts both MD5 and SCRAM secrets.
         MD5("md5"),
         SCRAM("scram-sha-256"),
         REJECT("reject");
 
-        private final String word;
+        private final String label;
 
-        Method(String word) {
-            this.word = word;
+        AuthMethod(String label) {
+            this.label = label;
         }
 
-        Method stricter(Method other) {
+        AuthMethod stricter(AuthMethod other) {
             return compareTo(other) > 0 ? this : other;
         }
 
-        static Method of(HbaRule rule) {
+        static AuthMethod of(HbaRule rule) {
             return switch (rule.method()) {
                 case "md5", "password", "trust" -> MD5;
                 case "scram-sha-256" -> SCRAM;
@@ -40,33 +40,33 @@ public final class ClientRules {
         }
     }
 
-    private record Rule(ClientMatch clients, Method method) {}
+    private record ClientRule(ClientMatch clients, AuthMethod method) {}
 
-    private final List<Rule> rules;
+    private final List<ClientRule> rules;
 
     /// Drops each rule that has the same clients as an earlier one, because it never applies.
-    private ClientRules(Collection<Rule> rules) {
-        Map<ClientMatch, Rule> first = new LinkedHashMap<>();
+    private ClientRules(Collection<ClientRule> rules) {
+        Map<ClientMatch, ClientRule> first = new LinkedHashMap<>();
         rules.forEach(rule -> first.putIfAbsent(rule.clients(), rule));
         this.rules = List.copyOf(first.values());
     }
 
     /// @param members the members of each group that the lines name.
     public static ClientRules of(List<HbaRule> lines, Map<String, List<String>> members) {
-        List<Rule> rules = new ArrayList<>();
+        List<ClientRule> rules = new ArrayList<>();
         // The server may demand SCRAM of these clients, so a later line must not accept MD5.
         List<ClientMatch> mayNeedScram = new ArrayList<>();
         for (HbaRule line : lines) {
-            Method method = Method.of(line);
-            List<ClientMatch> matched = line.clients(members, method != Method.REJECT);
+            AuthMethod method = AuthMethod.of(line);
+            List<ClientMatch> matched = line.clients(members, method != AuthMethod.REJECT);
             for (ClientMatch clients : matched) {
-                if (method == Method.MD5) {
-                    mayNeedScram.forEach(other -> add(rules, clients, other, Method.SCRAM));
+                if (method == AuthMethod.MD5) {
+                    mayNeedScram.forEach(other -> add(rules, clients, other, AuthMethod.SCRAM));
                 }
-                rules.add(new Rule(clients, method));
+                rules.add(new ClientRule(clients, method));
             }
             List<ClientMatch> possible = line.clients(members, false);
-            if (method == Method.SCRAM && !possible.equals(matched)) {
+            if (method == AuthMethod.SCRAM && !possible.equals(matched)) {
                 mayNeedScram.addAll(possible);
             }
         }
@@ -78,10 +78,10 @@ public final class ClientRules {
         if (equals(other)) {
             return this;
         }
-        List<Rule> both = new ArrayList<>();
-        for (Rule ours : rules) {
-            if (ours.method() != Method.REJECT) {
-                for (Rule theirs : other.rules) {
+        List<ClientRule> both = new ArrayList<>();
+        for (ClientRule ours : rules) {
+            if (ours.method() != AuthMethod.REJECT) {
+                for (ClientRule theirs : other.rules) {
                     add(
                             both,
                             ours.clients(),
@@ -89,24 +89,25 @@ public final class ClientRules {
                             ours.method().stricter(theirs.method()));
                 }
             }
-            both.add(new Rule(ours.clients(), Method.REJECT));
+            both.add(new ClientRule(ours.clients(), AuthMethod.REJECT));
         }
         return new ClientRules(both);
     }
 
-    private static void add(List<Rule> rules, ClientMatch one, ClientMatch other, Method method) {
+    private static void add(
+            List<ClientRule> rules, ClientMatch one, ClientMatch other, AuthMethod method) {
         ClientMatch both = one.intersect(other);
         if (both != null) {
-            rules.add(new Rule(both, method));
+            rules.add(new ClientRule(both, method));
         }
     }
 
     /// Returns these rules, preceded by a rejection of one role.
     public ClientRules rejecting(String role) {
-        List<Rule> all = new ArrayList<>();
+        List<ClientRule> all = new ArrayList<>();
         new HbaRule("host", "all", role, "all", "", "reject")
                 .clients(Map.of(), false)
-                .forEach(clients -> all.add(new Rule(clients, Method.REJECT)));
+                .forEach(clients -> all.add(new ClientRule(clients, AuthMethod.REJECT)));
         all.addAll(rules);
         return new ClientRules(all);
     }
@@ -114,7 +115,7 @@ public final class ClientRules {
     /// The lines of PgBouncer's `auth_hba_file`.
     public String text() {
         return rules.stream()
-                .map(rule -> rule.clients().text() + " " + rule.method().word + "\n")
+                .map(rule -> rule.clients().text() + " " + rule.method().label + "\n")
                 .collect(Collectors.joining());
     }
 

@@ -7,8 +7,8 @@ import java.util.List;
 /// @param privileged the slots that the server reserves for superusers and similar roles.
 public record ConnectionSlots(int maxConnections, int privileged) {
 
-    private static final int SMALLEST_RESERVE = 3;
-    private static final int LARGEST_RESERVE = 20;
+    private static final int MIN_RESERVE = 3;
+    private static final int MAX_RESERVE = 20;
 
     /// Two columns for [#of]. `reserved_connections` exists since PostgreSQL 16.
     static final String COLUMNS =
@@ -25,12 +25,12 @@ public record ConnectionSlots(int maxConnections, int privileged) {
 
     /// The slots that the poolers leave free for direct clients of any role.
     public int reserve() {
-        return Math.clamp((maxConnections - privileged) / 10, SMALLEST_RESERVE, LARGEST_RESERVE);
+        return Math.clamp((maxConnections - privileged) / 10, MIN_RESERVE, MAX_RESERVE);
     }
 
     /// The slots below the reserve that are kept for the first connections of new pools.
     public int forNewPools() {
-        return Math.max(SMALLEST_RESERVE, reserve() / 2);
+        return Math.max(MIN_RESERVE, reserve() / 2);
     }
 
     /// Pools grow until the server has this many connections.

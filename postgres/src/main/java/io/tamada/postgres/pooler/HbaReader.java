@@ -1,7 +1,7 @@
 package io.tamada.postgres.pooler;
 
-import io.tamada.core.postgres.ClientGate;
-import io.tamada.postgres.config.GatedHba;
+import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.postgres.config.BlockingHba;
 import io.tamada.postgres.server.Sessions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -86,7 +86,9 @@ public final class HbaReader {
                             row.get(4),
                             row.get(5)));
             // A line without a type has an error, for which the server refuses the whole file.
-            usable &= !row.get(0).isEmpty() && GatedHba.gateOf(row.get(6)) == ClientGate.OPEN;
+            usable &=
+                    !row.get(0).isEmpty()
+                            && BlockingHba.admissionOf(row.get(6)) == ClientAdmission.OPEN;
             awaitsReload |= row.get(7).equals("t");
         }
         if (usable && (loaded == null || !awaitsReload)) {

@@ -1,7 +1,7 @@
 package io.tamada.postgres.pooler;
 
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Finds the transactions on the local server that a planned stop would abort.
-public record LongTransactions(PostgresSettings settings, Sessions sessions) {
+public record LongTransactions(InstanceSettings settings, Sessions sessions) {
 
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
@@ -36,7 +36,7 @@ public record LongTransactions(PostgresSettings settings, Sessions sessions) {
         try (Connection session =
                         sessions.local(
                                 settings.roles().superuser(),
-                                Sessions.Kind.ORDINARY,
+                                Sessions.SessionKind.ORDINARY,
                                 QUERY_TIMEOUT);
                 PreparedStatement query = session.prepareStatement(QUERY)) {
             query.setLong(1, age.toMillis());

@@ -1,7 +1,7 @@
 package io.tamada.postgres.pooler;
 
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,26 +15,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Questions to the local server on behalf of the poolers.
-public record PooledServer(PostgresSettings settings, Sessions sessions) {
+public record PooledServer(InstanceSettings settings, Sessions sessions) {
 
-    static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /// How clients connect.
     ///
     /// @param database the agent's own.
     /// @param tls null without TLS.
-    public record Access(
-            ClientRules rules, String database, @Nullable Tls tls, ConnectionSlots slots) {}
+    public record ServerAccess(
+            ClientRules rules, String database, @Nullable ServerTls tls, ConnectionSlots slots) {}
 
     /// The server's TLS settings.
     ///
-    /// @param authority its `ssl_ca_file`; null if it has none.
+    /// @param caFile its `ssl_ca_file`; null if it has none.
     /// @param needsVersion13 whether it refuses TLS 1.2.
-    public record Tls(
-            Path certificate, Path key, @Nullable Path authority, boolean needsVersion13) {}
+    public record ServerTls(
+            Path certificate, Path key, @Nullable Path caFile, boolean needsVersion13) {}
 
     /// Returns null until the reader has seen a `pg_hba.conf` that is in effect for clients.
-    public @Nullable Access access(HbaReader hba) throws IOException {
+    public @Nullable ServerAccess access(HbaReader hba) throws IOException {
         try (Connection session = session(null)) {
             ClientRules rules = hba.readAsSuperuser(session);
             if (rules == null) {
@@ -50,11 +50,11 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
                                             + ConnectionSlots.COLUMNS)
                             .getFirst();
             Path data = settings.dataDirectory();
-            return new Access(
+            return new ServerAccess(
                     rules,
                     session.getCatalog(),
                     row.get(0).equals("on")
-                            ? new Tls(
+                            ? new ServerTls(
                                     data.resolve(row.get(1)),
                                     data.resolve(row.get(2)),
                                     row.get(3).isEmpty() ? null : data.resolve(row.get(3)),
@@ -70,7 +70,7 @@ public record PooledServer(PostgresSettings settings, Sessions sessions) {
 
     Connection session(@Nullable String database) throws SQLException {
         return sessions.local(
-                settings.roles().superuser(), Sessions.Kind.ORDINARY, PATIENCE, database);
+                settings.roles().superuser(), Sessions.SessionKind.ORDINARY, TIMEOUT, database);
     }
 
     /// NULL is empty.

@@ -2,7 +2,7 @@ package io.tamada.postgres.pooler;
 
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -40,7 +40,7 @@ public final class PoolerRole {
     /// What was made, by its oid: what somebody drops is made again.
     private final Set<String> made = new HashSet<>();
 
-    private PostgresSettings.@Nullable Role known;
+    private InstanceSettings.@Nullable DatabaseRole known;
 
     public PoolerRole(PooledServer server) {
         this.server = server;
@@ -49,7 +49,7 @@ public final class PoolerRole {
     /// Makes what is missing, on a primary.
     ///
     /// @param everywhere whether the pooler asks in the database of each client, as old ones do.
-    public void provide(PostgresSettings.Role role, boolean everywhere) throws IOException {
+    public void provide(InstanceSettings.DatabaseRole role, boolean everywhere) throws IOException {
         try (Connection session = server.session(null)) {
             if (!role.equals(known)
                     || Sessions.one(session, "SELECT to_regrole('tamada_pooler')") == null) {

@@ -8,22 +8,22 @@ import org.jspecify.annotations.Nullable;
 public interface ServerProbe {
 
     /// A query has failed.
-    final class Failure extends Exception {
+    final class ProbeException extends Exception {
         private static final long serialVersionUID = 1;
 
-        Failure(SQLException cause) {
+        ProbeException(SQLException cause) {
             super(cause);
         }
     }
 
-    ServerLoad load() throws Failure;
+    ServerLoad load() throws ProbeException;
 
     /// The databases that accept connections.
-    Set<String> databases() throws Failure;
+    Set<String> databases() throws ProbeException;
 
     /// Whether the role exists, may log in, and has the CONNECT privilege on the database.
-    boolean mayConnect(String role, String database) throws Failure;
+    boolean mayConnect(String role, String database) throws ProbeException;
 
     /// Returns null if the server's rules are not known.
-    @Nullable ClientRules rules() throws Failure;
+    @Nullable ClientRules rules() throws ProbeException;
 }

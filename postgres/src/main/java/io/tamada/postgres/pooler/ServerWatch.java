@@ -2,7 +2,7 @@ package io.tamada.postgres.pooler;
 
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,18 +21,18 @@ public final class ServerWatch implements TargetWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
     private static final int INSPECTION_INTERVAL_MILLIS = 250;
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(1);
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
     private final Sessions sessions;
     private final Upstream server;
-    private final Supplier<PostgresSettings.Role> role;
+    private final Supplier<InstanceSettings.DatabaseRole> role;
     private final boolean needsPrimary;
     private final Inspector inspector;
     private final Runnable wake;
     private final HbaReader hba = new HbaReader();
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile @Nullable String trouble = "it has not answered yet";
+    private volatile @Nullable String problem = "it has not answered yet";
     private volatile @Nullable Connection session;
     private volatile boolean closed;
     private long sinceNanos = System.nanoTime();
@@ -41,7 +41,7 @@ public final class ServerWatch implements TargetWatch {
     public ServerWatch(
             Sessions sessions,
             Upstream server,
-            Supplier<PostgresSettings.Role> role,
+            Supplier<InstanceSettings.DatabaseRole> role,
             boolean needsPrimary,
             Inspector inspector,
             Runnable wake) {
@@ -59,8 +59,8 @@ public final class ServerWatch implements TargetWatch {
     }
 
     @Override
-    public @Nullable String trouble() {
-        return trouble;
+    public @Nullable String problem() {
+        return problem;
     }
 
     @Override
@@ -72,19 +72,22 @@ public final class ServerWatch implements TargetWatch {
         while (!closed) {
             try (Connection open =
                     sessions.remote(
-                            server, role.get(), Sessions.Kind.ORDINARY, PooledServer.PATIENCE)) {
+                            server,
+                            role.get(),
+                            Sessions.SessionKind.ORDINARY,
+                            PooledServer.TIMEOUT)) {
                 session = open;
                 ServerProbe probe = new SessionProbe(open, hba);
                 inspect(() -> inspector.connected(probe));
                 while (!closed
                         && needsPrimary
                         && "t".equals(Sessions.one(open, "SELECT pg_is_in_recovery()"))) {
-                    tell("it is no primary yet");
+                    report("it is no primary yet");
                     pause(5);
                 }
                 // This fails if the inspection has lost the session.
                 open.setNetworkTimeout(Runnable::run, 0);
-                tell(null);
+                report(null);
                 while (!closed) {
                     var _ =
                             open.unwrap(PGConnection.class)
@@ -94,36 +97,36 @@ public final class ServerWatch implements TargetWatch {
             } catch (SQLException failure) {
                 // A server that is full goes on serving the connections that the pooler has.
                 boolean full = TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
-                tell(full ? null : String.valueOf(failure.getMessage()));
+                report(full ? null : String.valueOf(failure.getMessage()));
                 if (full) {
                     inspect(inspector::serverIsFull);
                 }
                 pause(40);
             } catch (RuntimeException ofDriver) {
-                tell(ofDriver.toString());
+                report(ofDriver.toString());
                 pause(40);
             }
         }
     }
 
-    private interface Inspection {
-        void run() throws ServerProbe.Failure;
+    private interface InspectionStep {
+        void run() throws ServerProbe.ProbeException;
     }
 
     /// A failed inspection is no outage. If the session has ended, its next use reports that.
-    private void inspect(Inspection inspection) {
+    private void inspect(InspectionStep inspection) {
         try {
             inspection.run();
-        } catch (ServerProbe.Failure failure) {
+        } catch (ServerProbe.ProbeException failure) {
             LOG.debug("a query of the pooler to {} failed", server, failure);
         } catch (RuntimeException bug) {
             LOG.error("inspecting the pools failed, which is a bug; continuing", bug);
         }
     }
 
-    private void tell(@Nullable String now) {
-        String before = trouble;
-        trouble = now;
+    private void report(@Nullable String now) {
+        String before = problem;
+        problem = now;
         if (before == null && now != null) {
             sinceNanos = System.nanoTime();
             ended.set(true);
@@ -139,7 +142,7 @@ public final class ServerWatch implements TargetWatch {
                 Math.clamp(
                         (System.nanoTime() - sinceNanos) / 30,
                         leastMillis * 1_000_000,
-                        LONGEST_PAUSE.toNanos()));
+                        MAX_RETRY_DELAY.toNanos()));
     }
 
     @Override

@@ -22,28 +22,28 @@ record SessionProbe(Connection session, HbaReader hba) implements ServerProbe {
         WHERE rolname = ? AND datname = ? AND rolcanlogin AND datallowconn AND has_database_privilege(r.oid, d.oid, 'CONNECT')""";
 
     @Override
-    public ServerLoad load() throws Failure {
+    public ServerLoad load() throws ProbeException {
         List<String> row = rows(LOAD).getFirst();
         return new ServerLoad(ConnectionSlots.of(row), Integer.parseInt(row.get(2)));
     }
 
     @Override
-    public Set<String> databases() throws Failure {
+    public Set<String> databases() throws ProbeException {
         return rows("SELECT datname FROM pg_database WHERE datallowconn").stream()
                 .map(List::getFirst)
                 .collect(Collectors.toSet());
     }
 
-    private List<List<String>> rows(String query) throws Failure {
+    private List<List<String>> rows(String query) throws ProbeException {
         try {
             return PooledServer.rows(session, query);
         } catch (SQLException failure) {
-            throw new Failure(failure);
+            throw new ProbeException(failure);
         }
     }
 
     @Override
-    public boolean mayConnect(String role, String database) throws Failure {
+    public boolean mayConnect(String role, String database) throws ProbeException {
         try (PreparedStatement statement = session.prepareStatement(MAY_CONNECT)) {
             statement.setString(1, role);
             statement.setString(2, database);
@@ -51,16 +51,16 @@ record SessionProbe(Connection session, HbaReader hba) implements ServerProbe {
                 return rows.next();
             }
         } catch (SQLException failure) {
-            throw new Failure(failure);
+            throw new ProbeException(failure);
         }
     }
 
     @Override
-    public @Nullable ClientRules rules() throws Failure {
+    public @Nullable ClientRules rules() throws ProbeException {
         try {
             return hba.readAsPooler(session);
         } catch (SQLException failure) {
-            throw new Failure(failure);
+            throw new ProbeException(failure);
         }
     }
 }

@@ -9,17 +9,17 @@ public interface TargetWatch extends AutoCloseable {
     interface Inspector {
 
         /// Called after each login, before the server is reported as available.
-        void connected(ServerProbe server) throws ServerProbe.Failure;
+        void connected(ServerProbe server) throws ServerProbe.ProbeException;
 
         /// Called several times a second while the server is available.
-        void inspect(ServerProbe server) throws ServerProbe.Failure;
+        void inspect(ServerProbe server) throws ServerProbe.ProbeException;
 
         /// Called when the server has no connection slot for the watch.
         void serverIsFull();
     }
 
     /// Returns why the server accepts no clients, or null if it does.
-    @Nullable String trouble();
+    @Nullable String problem();
 
     /// Whether a session has ended since the previous call.
     boolean hasEnded();

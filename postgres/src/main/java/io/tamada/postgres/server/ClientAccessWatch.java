@@ -4,10 +4,10 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ClientAccess;
 import io.tamada.core.postgres.ClientAccess.Serving;
 import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
-import io.tamada.postgres.server.LoginProbe.Result;
+import io.tamada.postgres.server.LoginProbe.LoginProbeResult;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +31,9 @@ final class ClientAccessWatch {
 
     private final LoginProbe probe;
     private final TimeSource time;
-    private final ProbeBoard board;
+    private final ProbeResultHolder probeResults;
     private final Runnable wake;
-    private final ProbePace pace = new ProbePace();
+    private final ProbeInterval pace = new ProbeInterval();
 
     /// Counts the resets, so that a login to an earlier postmaster is ignored.
     private long generation;
@@ -50,10 +50,11 @@ final class ClientAccessWatch {
     private @Nullable LoginFailure failure;
 
     /// @param wake wakes the HA loop.
-    ClientAccessWatch(LoginProbe probe, TimeSource time, ProbeBoard board, Runnable wake) {
+    ClientAccessWatch(
+            LoginProbe probe, TimeSource time, ProbeResultHolder probeResults, Runnable wake) {
         this.probe = probe;
         this.time = time;
-        this.board = board;
+        this.probeResults = probeResults;
         this.wake = wake;
     }
 
@@ -101,7 +102,7 @@ final class ClientAccessWatch {
     synchronized boolean isOnlyStatusSlow() {
         return isStatusSlow
                 && isConfirmedByLogin
-                && board.access().confirmedStatus(time.now()) != null;
+                && probeResults.access().confirmedStatus(time.now()) != null;
     }
 
     private void confirm(Monotonic at) {
@@ -117,7 +118,7 @@ final class ClientAccessWatch {
     }
 
     private void publish() {
-        board.publishAccess(new ClientAccess(serving, failure));
+        probeResults.publishAccess(new ClientAccess(serving, failure));
     }
 
     /// Runs until the monitor is closed.
@@ -158,8 +159,8 @@ final class ClientAccessWatch {
             wasFailing = failingSince != null;
         }
         Monotonic began = time.now();
-        Result result = probe.check();
-        if (result instanceof Result.Full && wasFailing && !probe.isOnlyFull()) {
+        LoginProbeResult result = probe.check();
+        if (result instanceof LoginProbeResult.Full && wasFailing && !probe.isOnlyFull()) {
             return;
         }
         if (record(asked, began, result)) {
@@ -168,12 +169,12 @@ final class ClientAccessWatch {
     }
 
     /// @return whether logins have begun to fail, or work again.
-    private synchronized boolean record(long asked, Monotonic began, Result result) {
+    private synchronized boolean record(long asked, Monotonic began, LoginProbeResult result) {
         if (asked != generation) {
             return false;
         }
         boolean hadFailed = failure != null;
-        if (result instanceof Result.Fails fails) {
+        if (result instanceof LoginProbeResult.Fails fails) {
             failingSince = failingSince == null ? began : failingSince;
             // A brief failure is not enough, because a 503 makes the proxy close every session.
             if (time.now().isAtOrAfter(failingSince.plus(URGENT_INTERVAL))) {
@@ -185,7 +186,7 @@ final class ClientAccessWatch {
         }
         if (isStatusSlow
                 && lastStatus != null
-                && result instanceof Result.Works works
+                && result instanceof LoginProbeResult.Works works
                 && works.inRecovery() == lastStatus.inRecovery()) {
             lastStatus = lastStatus.withReplayed(works.replayed());
             isConfirmedByLogin = true;

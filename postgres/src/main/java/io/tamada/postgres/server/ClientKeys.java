@@ -54,14 +54,14 @@ public final class ClientKeys extends WrappedFactory {
     /// As libpq has it: the server's certificate is verified only where that is asked for.
     private static TrustManager @Nullable [] trust(Properties info) throws TlsFileException {
         String mode = info.getProperty("sslmode", "prefer");
-        String authorities = info.getProperty("sslrootcert");
+        String caFile = info.getProperty("sslrootcert");
         if (!mode.startsWith("verify-")) {
             return new TrustManager[] {new NonValidatingFactory.NonValidatingTM()};
         }
         Path usual = usual("root.crt");
-        if (authorities == null && !Files.exists(usual)) {
+        if (caFile == null && !Files.exists(usual)) {
             return null;
         }
-        return PemFiles.trust(authorities == null ? usual : Path.of(authorities));
+        return PemFiles.trust(caFile == null ? usual : Path.of(caFile));
     }
 }

@@ -8,15 +8,15 @@ import io.tamada.postgres.files.ReplacedDirectory;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.hooks.Callbacks;
 import io.tamada.postgres.hooks.Scripts;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /// The parts that every operation on the local instance works with.
 public record InstanceParts(
-        PostgresSettings settings,
+        InstanceSettings settings,
         StateDirectory state,
         DirectoryWatch directory,
         InstanceProcesses processes,
@@ -29,7 +29,7 @@ public record InstanceParts(
         Callbacks callbacks) {
 
     /// A role as the installed programs, or a user's in their place, can be told of it.
-    public Role forTools(Role role) throws IOException, InterruptedException {
+    public DatabaseRole forTools(DatabaseRole role) throws IOException, InterruptedException {
         return role.knownTo(directory.serverMajor());
     }
 

@@ -112,11 +112,11 @@ public final class InstanceProcesses {
     }
 
     /// Sends a signal to the postmaster, if there is one.
-    public PosixKill.Sent signalPostmaster(int signal) {
+    public PosixKill.SignalResult signalPostmaster(int signal) {
         long pid = postmasterPid;
         return pid > 1 && belongs(pid)
                 ? PosixKill.signal(pid, signal)
-                : PosixKill.Sent.NO_SUCH_PROCESS;
+                : PosixKill.SignalResult.NO_SUCH_PROCESS;
     }
 
     /// SIGKILL to every process of the instance, repeated until none is left.
@@ -136,7 +136,7 @@ public final class InstanceProcesses {
                 dying = pids;
             }
             for (long pid : pids) {
-                PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+                PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
             }
             LockSupport.parkNanos(KILL_ROUND_NANOS);
         }

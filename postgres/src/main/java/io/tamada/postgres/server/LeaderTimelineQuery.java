@@ -1,7 +1,7 @@
 package io.tamada.postgres.server;
 
-import io.tamada.core.port.PostgresControl.Begun;
-import io.tamada.core.postgres.RecoveryProgress.Told;
+import io.tamada.core.port.PostgresControl.SubmitResult;
+import io.tamada.core.postgres.RecoveryProgress.TimelineResponse;
 import io.tamada.core.postgres.Upstream;
 import org.jspecify.annotations.Nullable;
 
@@ -9,29 +9,30 @@ import org.jspecify.annotations.Nullable;
 /// the next turn.
 public final class LeaderTimelineQuery {
 
-    private final RemoteTimelineQuery look;
+    private final RemoteTimelineQuery remoteQuery;
     private final Runnable wake;
-    private final CommandQueue questions = new CommandQueue("leader-timeline");
-    private volatile @Nullable Told told;
+    private final CommandQueue queries = new CommandQueue("leader-timeline");
+    private volatile @Nullable TimelineResponse lastResponse;
 
     /// @param wake called when the leader has given another answer than before.
     public LeaderTimelineQuery(InstanceParts instance, Runnable wake) {
-        this.look = new RemoteTimelineQuery(instance);
+        this.remoteQuery = new RemoteTimelineQuery(instance);
         this.wake = wake;
     }
 
-    public @Nullable Told told() {
-        return told;
+    public @Nullable TimelineResponse lastResponse() {
+        return lastResponse;
     }
 
-    public Begun ask(Upstream leader) {
-        return ServerCommands.begun(
-                questions.add(
+    public SubmitResult query(Upstream leader) {
+        return ServerCommands.submitResult(
+                queries.add(
                         "ask",
                         () -> {
-                            Told answer = new Told(leader, look.at(leader));
-                            boolean news = !answer.equals(told);
-                            told = answer;
+                            TimelineResponse answer =
+                                    new TimelineResponse(leader, remoteQuery.at(leader));
+                            boolean news = !answer.equals(lastResponse);
+                            lastResponse = answer;
                             if (news) {
                                 wake.run();
                             }

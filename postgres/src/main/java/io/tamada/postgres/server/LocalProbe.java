@@ -5,9 +5,9 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.postgres.config.WantedParameters;
 import io.tamada.postgres.files.TimelineFiles;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -23,29 +23,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Asks the local server for its status over one kept connection. For one thread, but for
-/// {@link #complaint}.
+/// {@link #lastError}.
 final class LocalProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalProbe.class);
 
-    static final Duration ANSWER_WITHIN = Duration.ofMillis(1500);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(1500);
 
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
     /// The class of SQLSTATEs for intervention by an operator.
     private static final String ENDED_BY_SOMEBODY = "57";
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final Sessions sessions;
     private final StatusQuery query;
     private @Nullable Connection connection;
     private @Nullable Postmaster connectedTo;
-    private volatile String complaint = "";
-    private Refusal refusal = Refusal.NONE;
+    private volatile String lastError = "";
+    private LoginRefusal refusal = LoginRefusal.NONE;
     private boolean timedOut;
 
     LocalProbe(
-            PostgresSettings settings,
+            InstanceSettings settings,
             Sessions sessions,
             TimelineFiles timelines,
             ApplyDelay applyDelay) {
@@ -55,12 +55,12 @@ final class LocalProbe {
     }
 
     /// Why the server did not answer lately; empty when it did.
-    String complaint() {
-        return complaint;
+    String lastError() {
+        return lastError;
     }
 
     /// How a server has answered that does not let the agent in. That is no silence.
-    enum Refusal {
+    enum LoginRefusal {
         NONE,
         TOO_MANY_CLIENTS,
         WRONG_LOGIN
@@ -71,13 +71,13 @@ final class LocalProbe {
         return timedOut;
     }
 
-    Refusal refusal() {
+    LoginRefusal refusal() {
         return refusal;
     }
 
     /// @param stopping whether a failure is no news, because the server is being stopped.
     /// @return null when the server does not answer.
-    @Nullable ServerStatus ask(
+    @Nullable ServerStatus query(
             Postmaster running,
             Monotonic askedAt,
             WantedParameters wanted,
@@ -87,22 +87,26 @@ final class LocalProbe {
             disconnect();
             connectedTo = running;
         }
-        refusal = Refusal.NONE;
+        refusal = LoginRefusal.NONE;
         timedOut = false;
         boolean isKept = connection != null;
         try {
             Connection open = connection;
             if (open == null) {
-                open = sessions.local(settings.roles().superuser(), Kind.ORDINARY, ANSWER_WITHIN);
+                open =
+                        sessions.local(
+                                settings.roles().superuser(),
+                                SessionKind.ORDINARY,
+                                RESPONSE_TIMEOUT);
                 connection = open;
             }
-            ServerStatus answer = query.ask(open, askedAt, wanted);
+            ServerStatus answer = query.query(open, askedAt, wanted);
             if (query.isTimelineGuessed(answer) && !answer.streaming()) {
                 learnTimeline(answer);
-                answer = query.ask(open, askedAt, wanted);
+                answer = query.query(open, askedAt, wanted);
             }
-            if (!complaint.isEmpty()) {
-                complaint = "";
+            if (!lastError.isEmpty()) {
+                lastError = "";
                 LOG.info("PostgreSQL answers again");
             }
             return answer;
@@ -110,20 +114,20 @@ final class LocalProbe {
             disconnect();
             if (isKept && isEnd(failure)) {
                 // People end sessions that look idle; the server itself may be well.
-                return ask(running, askedAt, wanted, stopping);
+                return query(running, askedAt, wanted, stopping);
             }
             timedOut = Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class));
-            Refusal told = refusal(failure);
+            LoginRefusal told = refusal(failure);
             // Behind a lock that hangs, the clients' places fill up too.
             refusal =
-                    told == Refusal.NONE
+                    told == LoginRefusal.NONE
                                     || Sessions.isVerdict(failure)
-                                    || sessions.looksAtLogins(
-                                            settings.roles().superuser(), ANSWER_WITHIN)
+                                    || sessions.checksLogins(
+                                            settings.roles().superuser(), RESPONSE_TIMEOUT)
                             ? told
-                            : Refusal.NONE;
+                            : LoginRefusal.NONE;
             if (!stopping.getAsBoolean()) {
-                complain(
+                recordError(
                         Sessions.explain(
                                 failure,
                                 settings.roles().superuser(),
@@ -140,18 +144,19 @@ final class LocalProbe {
                 || Sessions.isCausedBy(failure, List.of(SocketException.class, EOFException.class));
     }
 
-    private static Refusal refusal(SQLException failure) {
+    private static LoginRefusal refusal(SQLException failure) {
         if (Sessions.state(failure).equals(TOO_MANY_CONNECTIONS)) {
-            return Refusal.TOO_MANY_CLIENTS;
+            return LoginRefusal.TOO_MANY_CLIENTS;
         }
-        return Sessions.isShutOut(failure) ? Refusal.WRONG_LOGIN : Refusal.NONE;
+        return Sessions.isLockedOut(failure) ? LoginRefusal.WRONG_LOGIN : LoginRefusal.NONE;
     }
 
     /// A standby without a WAL receiver tells its exact timeline in the replication protocol
     /// only.
     private void learnTimeline(ServerStatus answer) {
-        Role role = settings.roles().superuser();
-        try (Connection replication = sessions.local(role, Kind.REPLICATION, ANSWER_WITHIN);
+        DatabaseRole role = settings.roles().superuser();
+        try (Connection replication =
+                        sessions.local(role, SessionKind.REPLICATION, RESPONSE_TIMEOUT);
                 Statement statement = replication.createStatement();
                 ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
             row.next();
@@ -163,9 +168,9 @@ final class LocalProbe {
     }
 
     /// Says it once.
-    void complain(String text) {
-        if (!text.equals(complaint)) {
-            complaint = text;
+    void recordError(String text) {
+        if (!text.equals(lastError)) {
+            lastError = text;
             LOG.warn("PostgreSQL does not answer: {}", text);
         }
     }

@@ -2,7 +2,7 @@ package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.LoginFailure.Remedy;
 import io.tamada.core.wal.Lsn;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -45,50 +45,50 @@ final class LoginProbe {
     /// translated.
     private static final Set<String> SHARED_MEMORY_SOURCES = Set.of("dsa.c", "dsm.c", "dsm_impl.c");
 
-    sealed interface Result {
+    sealed interface LoginProbeResult {
 
-        record Works(boolean inRecovery, @Nullable Lsn replayed) implements Result {}
+        record Works(boolean inRecovery, @Nullable Lsn replayed) implements LoginProbeResult {}
 
-        record Fails(Remedy remedy, String reason) implements Result {}
+        record Fails(Remedy remedy, String reason) implements LoginProbeResult {}
 
         /// The server has no free connection slot, which says nothing about logins that are under
         /// way.
-        record Full() implements Result {}
+        record Full() implements LoginProbeResult {}
 
         /// The attempt failed for a reason that other clients need not share, such as a password.
-        record Inconclusive() implements Result {}
+        record Inconclusive() implements LoginProbeResult {}
     }
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final Sessions sessions;
 
     /// The database of the last successful login, which need not be the configured one.
     private @Nullable String database;
 
-    LoginProbe(PostgresSettings settings, Sessions sessions) {
+    LoginProbe(InstanceSettings settings, Sessions sessions) {
         this.settings = settings;
         this.sessions = sessions;
     }
 
-    Result check() {
-        Result first = attempt(database);
-        if (first instanceof Result.Inconclusive) {
+    LoginProbeResult check() {
+        LoginProbeResult first = attempt(database);
+        if (first instanceof LoginProbeResult.Inconclusive) {
             database = null;
         }
-        if (!(first instanceof Result.Fails fails)) {
+        if (!(first instanceof LoginProbeResult.Fails fails)) {
             return first;
         }
-        Result second = attempt(SECOND_DATABASE);
-        return second instanceof Result.Works ? second : withoutUsersCode(fails);
+        LoginProbeResult second = attempt(SECOND_DATABASE);
+        return second instanceof LoginProbeResult.Works ? second : withoutUsersCode(fails);
     }
 
     /// Whether a full server still gets as far as checking a login. Logins that hang behind a lock
     /// also fill every slot.
     boolean isOnlyFull() {
-        return sessions.looksAtLogins(settings.roles().superuser(), TIMEOUT);
+        return sessions.checksLogins(settings.roles().superuser(), TIMEOUT);
     }
 
-    private Result attempt(@Nullable String name) {
+    private LoginProbeResult attempt(@Nullable String name) {
         try (Connection connection = sessions.forLoginCheck(TIMEOUT, name);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(ROLE)) {
@@ -97,7 +97,7 @@ final class LoginProbe {
             if (name == null) {
                 database = connection.getCatalog();
             }
-            return new Result.Works(
+            return new LoginProbeResult.Works(
                     row.getBoolean(1), replayed == null ? null : Lsn.parse(replayed));
         } catch (SQLException failure) {
             return classify(failure);
@@ -106,51 +106,51 @@ final class LoginProbe {
 
     /// If the agent gets in without preloaded libraries and login triggers, the server itself is
     /// sound, and the failure may be limited to one role or database.
-    private Result withoutUsersCode(Result.Fails failure) {
+    private LoginProbeResult withoutUsersCode(LoginProbeResult.Fails failure) {
         try (Connection connection =
                 sessions.local(
                         settings.roles().superuser(),
-                        Sessions.Kind.ORDINARY,
-                        LocalProbe.ANSWER_WITHIN)) {
+                        Sessions.SessionKind.ORDINARY,
+                        LocalProbe.RESPONSE_TIMEOUT)) {
             return "t".equals(Sessions.one(connection, LIBRARIES_AFFECT_ALL))
-                    ? new Result.Fails(Remedy.NONE, failure.reason())
-                    : new Result.Inconclusive();
+                    ? new LoginProbeResult.Fails(Remedy.NONE, failure.reason())
+                    : new LoginProbeResult.Inconclusive();
         } catch (SQLException alsoFails) {
             return failure;
         }
     }
 
-    static Result classify(SQLException failure) {
+    static LoginProbeResult classify(SQLException failure) {
         if (Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class))) {
-            return new Result.Fails(
+            return new LoginProbeResult.Fails(
                     Remedy.NONE, "no response within " + TIMEOUT.toSeconds() + " s");
         }
         String state = Sessions.state(failure);
         if (state.equals(TOO_MANY_CONNECTIONS)) {
-            return new Result.Full();
+            return new LoginProbeResult.Full();
         }
         ServerErrorMessage error =
                 failure instanceof PSQLException fromServer
                         ? fromServer.getServerErrorMessage()
                         : null;
         if (error == null) {
-            return new Result.Inconclusive();
+            return new LoginProbeResult.Inconclusive();
         }
         String reason = String.valueOf(error.getMessage());
         // Class 53 is "insufficient resources", which a restart would relieve only for a moment.
         if (state.startsWith("53")) {
-            return new Result.Fails(Remedy.NONE, reason);
+            return new LoginProbeResult.Fails(Remedy.NONE, reason);
         }
         if (SHARED_MEMORY_SOURCES.contains(String.valueOf(error.getFile()))) {
-            return new Result.Fails(Remedy.RESTART, reason);
+            return new LoginProbeResult.Fails(Remedy.RESTART, reason);
         }
         // System errors, corruption, and "insufficient privilege", which for a superuser means a
         // file.
         if (state.startsWith("58") || Set.of("XX001", "XX002", "42501").contains(state)) {
-            return new Result.Fails(Remedy.FAILOVER, reason);
+            return new LoginProbeResult.Fails(Remedy.FAILOVER, reason);
         }
         return state.startsWith("XX")
-                ? new Result.Fails(Remedy.NONE, reason)
-                : new Result.Inconclusive();
+                ? new LoginProbeResult.Fails(Remedy.NONE, reason)
+                : new LoginProbeResult.Inconclusive();
     }
 }

@@ -28,11 +28,11 @@ final class NewClientCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(NewClientCheck.class);
 
-    private static final int ANSWER_WITHIN_MILLIS = 2_000;
+    private static final int RESPONSE_TIMEOUT_MILLIS = 2_000;
 
     /// `SSLRequest`: the one thing that a server answers before it looks at who is there, and
     /// whether it has a place left.
-    private static final byte[] MAY_I_ENCRYPT = {0, 0, 0, 8, 4, (byte) 0xd2, 0x16, 0x2f};
+    private static final byte[] SSL_REQUEST = {0, 0, 0, 8, 4, (byte) 0xd2, 0x16, 0x2f};
 
     private static final List<Path> SOCKETS =
             List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
@@ -48,7 +48,7 @@ final class NewClientCheck {
 
     private final TimeSource time;
     private final Supplier<Upstream> address;
-    private volatile @Nullable Monotonic shutSince;
+    private volatile @Nullable Monotonic refusingSince;
 
     NewClientCheck(TimeSource time, Supplier<Upstream> address) {
         this.time = time;
@@ -56,8 +56,8 @@ final class NewClientCheck {
     }
 
     /// Since when nobody new gets in; null while somebody does, or nobody wants to.
-    @Nullable Monotonic shutSince() {
-        return shutSince;
+    @Nullable Monotonic refusingSince() {
+        return refusingSince;
     }
 
     /// Looks again and again. A server that does not answer those who are in is no matter of its
@@ -67,7 +67,7 @@ final class NewClientCheck {
             while (!closed.getAsBoolean()) {
                 Thread.sleep(interval.get());
                 if (answers.getAsBoolean()) {
-                    look();
+                    check();
                 } else {
                     forget();
                 }
@@ -79,19 +79,19 @@ final class NewClientCheck {
 
     /// Another postmaster, or none: what was found says nothing about it.
     private void forget() {
-        shutSince = null;
+        refusingSince = null;
     }
 
-    void look() {
+    void check() {
         int port = address.get().port();
         Monotonic asked = time.now();
         if (!isAnybodyWaiting(port) || answers()) {
-            if (shutSince != null) {
+            if (refusingSince != null) {
                 LOG.info("PostgreSQL takes new clients again");
             }
-            shutSince = null;
-        } else if (shutSince == null) {
-            shutSince = asked;
+            refusingSince = null;
+        } else if (refusingSince == null) {
+            refusingSince = asked;
             LOG.warn("PostgreSQL takes no new clients; those that are connected go on");
         }
     }
@@ -100,9 +100,9 @@ final class NewClientCheck {
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(address.get().host(), address.get().port()),
-                    ANSWER_WITHIN_MILLIS);
-            socket.setSoTimeout(ANSWER_WITHIN_MILLIS);
-            socket.getOutputStream().write(MAY_I_ENCRYPT);
+                    RESPONSE_TIMEOUT_MILLIS);
+            socket.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
+            socket.getOutputStream().write(SSL_REQUEST);
             return socket.getInputStream().read() >= 0;
         } catch (IOException _) {
             return false;

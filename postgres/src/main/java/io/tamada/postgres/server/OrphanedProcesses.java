@@ -21,7 +21,7 @@ public final class OrphanedProcesses {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedProcesses.class);
 
-    private static final Duration PATIENCE = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofMillis(20);
     private static final Duration ROUND = Duration.ofMillis(5);
 
     private OrphanedProcesses() {}
@@ -31,7 +31,7 @@ public final class OrphanedProcesses {
     /// the caller took that for dead.
     public static void end(InstanceProcesses processes, BooleanSupplier givenUp) {
         List<Long> left = found(processes, givenUp);
-        long patientUntil = System.nanoTime() + PATIENCE.toNanos();
+        long patientUntil = System.nanoTime() + TIMEOUT.toNanos();
         boolean told = false;
         while (!givenUp.getAsBoolean()) {
             List<Long> orphans;
@@ -52,7 +52,7 @@ public final class OrphanedProcesses {
                 }
                 for (long pid : orphans) {
                     if (processes.belongs(pid)) {
-                        PosixKill.Sent _ = PosixKill.signal(pid, PosixKill.SIGKILL);
+                        PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
                     }
                 }
             }

@@ -1,7 +1,7 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.FileFailure;
-import io.tamada.platform.os.Output;
+import io.tamada.platform.os.OutputFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ public final class OutputWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutputWatch.class);
 
-    private static final Duration EVERY = Duration.ofSeconds(30);
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final long LIMIT_BYTES = 64L << 20;
 
     private final Path file;
@@ -33,12 +33,12 @@ public final class OutputWatch implements AutoCloseable {
     private void run() {
         while (true) {
             try {
-                Output.limit(file, LIMIT_BYTES);
+                OutputFile.limit(file, LIMIT_BYTES);
             } catch (IOException failure) {
                 LOG.warn("The server's output was cut, not kept: {}", FileFailure.text(failure));
             }
             try {
-                TimeUnit.NANOSECONDS.sleep(EVERY.toNanos());
+                TimeUnit.NANOSECONDS.sleep(INTERVAL.toNanos());
             } catch (InterruptedException closed) {
                 return;
             }

@@ -3,7 +3,7 @@ package io.tamada.postgres.server;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.os.PosixPidfd;
 import io.tamada.platform.process.CleanEnvironment;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,11 +42,11 @@ public final class Postmaster {
     /// Starts a server, in a session of its own so that no terminal signal reaches it, its input
     /// empty and its output not a pipe.
     public static Process spawn(
-            PostgresSettings settings, Path log, List<String> arguments, Map<String, String> extra)
+            InstanceSettings settings, Path log, List<String> arguments, Map<String, String> extra)
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(LAUNCHER);
-        command.add(settings.program("postgres").toString());
+        command.add(settings.binary("postgres").toString());
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().clear();
@@ -137,7 +137,7 @@ public final class Postmaster {
 
     public void signal(int signal) {
         if (isRunning()) {
-            PosixKill.Sent _ = PosixKill.signal(pid, signal);
+            PosixKill.SignalResult _ = PosixKill.signal(pid, signal);
         }
     }
 

@@ -28,7 +28,7 @@ public final class ProgressCounter {
     private long count;
     private String before = "";
     private long segment = -1;
-    private long lookedAt = System.nanoTime() - REST_NANOS;
+    private long checkedAt = System.nanoTime() - REST_NANOS;
 
     public synchronized long count() {
         return count;
@@ -97,10 +97,10 @@ public final class ProgressCounter {
 
     private boolean isDue() {
         long now = System.nanoTime();
-        if (now - lookedAt < REST_NANOS) {
+        if (now - checkedAt < REST_NANOS) {
             return false;
         }
-        lookedAt = now;
+        checkedAt = now;
         return true;
     }
 

@@ -1,12 +1,12 @@
 package io.tamada.postgres.server;
 
-import io.tamada.core.postgres.RecoveryProgress.Remote;
+import io.tamada.core.postgres.RecoveryProgress.RemotePrimary;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.postgres.files.TimelineFiles;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class RemoteTimelineQuery {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteTimelineQuery.class);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /// Nobody listens, it is starting, or it has no place for another standby.
-    private static final Set<String> SILENCE = Set.of("08001", "57P03", "53300");
+    private static final Set<String> UNREACHABLE_STATES = Set.of("08001", "57P03", "53300");
 
     private final InstanceParts instance;
 
@@ -37,10 +37,11 @@ public final class RemoteTimelineQuery {
         this.instance = instance;
     }
 
-    public Remote at(Upstream server) {
-        Role role = instance.settings().roles().replication();
+    public RemotePrimary at(Upstream server) {
+        DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
-                        instance.sessions().remote(server, role, Kind.REPLICATION, ANSWER_WITHIN);
+                        instance.sessions()
+                                .remote(server, role, SessionKind.REPLICATION, RESPONSE_TIMEOUT);
                 Statement statement = connection.createStatement()) {
             // The first came with PostgreSQL 14; libpq asks so too.
             String inRecovery =
@@ -48,10 +49,10 @@ public final class RemoteTimelineQuery {
                             ? "SHOW transaction_read_only"
                             : "SHOW in_hot_standby";
             if (answer(statement, inRecovery, 1).equals("on")) {
-                return Remote.UNTOLD;
+                return RemotePrimary.UNKNOWN_TIMELINE;
             }
             int timeline = Integer.parseInt(answer(statement, "IDENTIFY_SYSTEM", 2));
-            return new Remote(
+            return new RemotePrimary(
                     new Timeline(timeline),
                     timeline == Timeline.FIRST.id()
                             ? TimelineHistory.EMPTY
@@ -59,17 +60,19 @@ public final class RemoteTimelineQuery {
                                     answer(statement, "TIMELINE_HISTORY " + timeline, 2)));
         } catch (SQLException failure) {
             LOG.debug("{} does not tell its timeline: {}", server, failure.getMessage());
-            return isSilence(failure) ? Remote.SILENT : Remote.UNTOLD;
+            return isUnreachable(failure)
+                    ? RemotePrimary.UNREACHABLE
+                    : RemotePrimary.UNKNOWN_TIMELINE;
         } catch (IllegalArgumentException unreadable) {
             LOG.debug("{} tells a timeline of its own kind: {}", server, unreadable.getMessage());
-            return Remote.UNTOLD;
+            return RemotePrimary.UNKNOWN_TIMELINE;
         }
     }
 
     /// Whether it cannot be streamed from either. libpq may know a way to log in that the driver
     /// does not: then the server may be followed all the same.
-    private static boolean isSilence(SQLException failure) {
-        return SILENCE.contains(Sessions.state(failure))
+    private static boolean isUnreachable(SQLException failure) {
+        return UNREACHABLE_STATES.contains(Sessions.state(failure))
                 || Sessions.isCausedBy(
                         failure,
                         List.of(

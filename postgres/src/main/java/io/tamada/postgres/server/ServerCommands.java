@@ -1,14 +1,14 @@
 package io.tamada.postgres.server;
 
-import io.tamada.core.port.PostgresControl.Begun;
+import io.tamada.core.port.PostgresControl.SubmitResult;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.postgres.config.LiveConfiguration.Part;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.DirectoryWatch;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -25,12 +25,12 @@ public final class ServerCommands {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommands.class);
 
     /// A checkpoint of a busy server takes minutes, and has a queue of its own.
-    private static final Duration CHECKPOINT_WITHIN = Duration.ofMinutes(30);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(30);
 
-    private static final Duration CHECK_WITHIN = Duration.ofSeconds(2);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     /// The time that the rest of a change of files has when the agent ends.
-    private static final Duration LAST_WRITE = Duration.ofSeconds(5);
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String REFUSED_RULES =
             "SELECT line_number, error FROM pg_catalog.pg_hba_file_rules WHERE error IS NOT NULL"
@@ -38,7 +38,7 @@ public final class ServerCommands {
                     + " AND error NOT LIKE '%record cannot match%'";
 
     private static final int NUDGES_AT_ONCE = 5;
-    private static final Duration NUDGE_EVERY = Duration.ofSeconds(30);
+    private static final Duration NUDGE_INTERVAL = Duration.ofSeconds(30);
 
     /// Touched by the queue's thread only.
     private int nudges;
@@ -46,7 +46,7 @@ public final class ServerCommands {
     /// Whether files may say what the server was never told: so it is after a write that has failed
     /// in the middle, and for an agent that has just started, whose former life may have died
     /// between a write and the signal. Touched by the queue's thread only.
-    private boolean untold = true;
+    private boolean reloadPending = true;
 
     /// Whether a change has found no server that answers. One that starts may have read its files
     /// before, and one that is only slow has not seen them at all.
@@ -62,8 +62,8 @@ public final class ServerCommands {
         this.instance = instance;
     }
 
-    public Begun follow(PostgresCommand.Follow command) {
-        return begun(commands.add("follow", () -> pointAt(command.upstream())));
+    public SubmitResult follow(PostgresCommand.Follow command) {
+        return submitResult(commands.add("follow", () -> pointAt(command.upstream())));
     }
 
     /// Whether the server may be about to be told something.
@@ -73,7 +73,7 @@ public final class ServerCommands {
 
     /// Leaves no change of the configuration half done.
     public void close() {
-        commands.close(LAST_WRITE);
+        commands.close(LAST_WRITE_TIMEOUT);
     }
 
     /// File work that may wait for the commands before it.
@@ -83,8 +83,8 @@ public final class ServerCommands {
         }
     }
 
-    public Begun checkpoint() {
-        return begun(checkpoints.add("checkpoint", this::runCheckpoint));
+    public SubmitResult checkpoint() {
+        return submitResult(checkpoints.add("checkpoint", this::runCheckpoint));
     }
 
     /// A callback hears of it in any case, as in Patroni: somebody has asked for it.
@@ -92,7 +92,7 @@ public final class ServerCommands {
         later(
                 "reload",
                 () -> {
-                    untold = true;
+                    reloadPending = true;
                     applyConfiguration();
                     if (instance.monitor().postmaster() != null) {
                         instance.callbacks().reloaded();
@@ -103,12 +103,12 @@ public final class ServerCommands {
     /// Brings what was chosen into force on a server that runs. It is told to reload whether a file
     /// has changed or not: this is asked for because something else is in force, and the file may
     /// say the right thing already.
-    public Begun synchronize() {
-        return begun(
+    public SubmitResult synchronize() {
+        return submitResult(
                 commands.add(
                         "synchronize",
                         () -> {
-                            untold = true;
+                            reloadPending = true;
                             applyConfiguration();
                         }));
     }
@@ -126,10 +126,10 @@ public final class ServerCommands {
         }
     }
 
-    public static Begun begun(boolean queued) {
+    public static SubmitResult submitResult(boolean queued) {
         return queued
-                ? new Begun.Accepted()
-                : new Begun.Refused(CommandQueue.LIMIT + " commands wait already");
+                ? new SubmitResult.Accepted()
+                : new SubmitResult.Refused(CommandQueue.LIMIT + " commands wait already");
     }
 
     private void pointAt(@Nullable Upstream upstream) throws IOException, InterruptedException {
@@ -140,7 +140,7 @@ public final class ServerCommands {
             return;
         }
         instance.configuration().follow(upstream);
-        if (instance.configuration().write(Part.STANDBY).changed()) {
+        if (instance.configuration().write(ServerRole.STANDBY).changed()) {
             LOG.info("Following {}", named(upstream));
             nudges = 0;
             instance.callbacks().reloaded();
@@ -161,7 +161,7 @@ public final class ServerCommands {
     /// does not stream after that has another reason, and its log should not fill with reloads.
     private boolean isNudgeDue() {
         long now = System.nanoTime();
-        if (nudges >= NUDGES_AT_ONCE && now - lastNudgeNanos < NUDGE_EVERY.toNanos()) {
+        if (nudges >= NUDGES_AT_ONCE && now - lastNudgeNanos < NUDGE_INTERVAL.toNanos()) {
             return false;
         }
         nudges++;
@@ -184,7 +184,7 @@ public final class ServerCommands {
         Postmaster postmaster = instance.monitor().postmaster();
         ServerStatus status = instance.monitor().status();
         if (postmaster == null || status == null) {
-            if (postmaster != null && instance.monitor().isShutOut()) {
+            if (postmaster != null && instance.monitor().isLockedOut()) {
                 admitAgain(postmaster);
             }
             return false;
@@ -198,9 +198,9 @@ public final class ServerCommands {
         if (status.inRecovery() && instance.configuration().upstream() == null) {
             instance.configuration().follow(status.upstream());
         }
-        Part part = status.inRecovery() ? Part.STANDBY : Part.PRIMARY;
-        boolean due = untold;
-        untold = true;
+        ServerRole part = status.inRecovery() ? ServerRole.STANDBY : ServerRole.PRIMARY;
+        boolean due = reloadPending;
+        reloadPending = true;
         boolean changed = instance.configuration().write(part).changed();
         if (changed) {
             LOG.info("The configuration has changed; PostgreSQL reloads it");
@@ -209,9 +209,9 @@ public final class ServerCommands {
             postmaster.signal(PosixKill.SIGHUP);
         }
         if (changed) {
-            tellRefusedRules();
+            logRefusedRules();
         }
-        untold = false;
+        reloadPending = false;
         instance.monitor().poke();
         return changed;
     }
@@ -227,10 +227,10 @@ public final class ServerCommands {
 
     /// One wrong line in pg_hba.conf, and a server that runs goes on with the rules of before.
     /// After a gate those let nobody in.
-    private void tellRefusedRules() {
-        Role superuser = instance.settings().roles().superuser();
+    private void logRefusedRules() {
+        DatabaseRole superuser = instance.settings().roles().superuser();
         try (Connection connection =
-                        instance.sessions().local(superuser, Kind.ORDINARY, CHECK_WITHIN);
+                        instance.sessions().local(superuser, SessionKind.ORDINARY, CHECK_TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(REFUSED_RULES)) {
             while (rows.next()) {
@@ -245,19 +245,20 @@ public final class ServerCommands {
     }
 
     private void runCheckpoint() throws SQLException {
-        run("CHECKPOINT", CHECKPOINT_WITHIN);
+        run("CHECKPOINT", CHECKPOINT_TIMEOUT);
         // Somebody may wait for it: what the control file says tells that it is done.
         instance.directory().refresh(DirectoryWatch.Freshness.EXACT);
         instance.monitor().poke();
     }
 
-    private void run(String sql, Duration answerWithin) throws SQLException {
+    private void run(String sql, Duration responseTimeout) throws SQLException {
         if (instance.monitor().status() == null) {
             return;
         }
-        Role superuser = instance.settings().roles().superuser();
+        DatabaseRole superuser = instance.settings().roles().superuser();
         try (Connection connection =
-                        instance.sessions().local(superuser, Kind.ORDINARY, answerWithin);
+                        instance.sessions()
+                                .local(superuser, SessionKind.ORDINARY, responseTimeout);
                 Statement statement = connection.createStatement()) {
             if (statement.execute(sql)) {
                 try (ResultSet rows = statement.getResultSet()) {

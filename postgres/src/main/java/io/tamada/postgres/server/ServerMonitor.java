@@ -4,17 +4,17 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.config.WantedParameters;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
-import io.tamada.postgres.files.PatientFiles;
 import io.tamada.postgres.files.PostmasterPid;
+import io.tamada.postgres.files.TimedFileAccess;
 import io.tamada.postgres.files.TimelineFiles;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -34,27 +34,27 @@ public final class ServerMonitor {
     static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration STARTING_INTERVAL = Duration.ofMillis(100);
 
-    /// With the time that an answer may take, still less than [ProbeBoard#FRESH].
+    /// With the time that an answer may take, still less than [ProbeResultHolder#FRESH].
     private static final Duration RESTING_INTERVAL = Duration.ofSeconds(2);
 
     /// A cluster whose loop waits so long is in no hurry, once nothing has happened for as long.
     private static final Duration CALM = Duration.ofSeconds(10);
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
     private final TimeSource time;
-    private final ProbeBoard board;
+    private final ProbeResultHolder probeResults;
     private final Runnable wake;
     private final DirectoryWatch directory;
     private final InstanceProcesses processes;
     private final ProgressCounter progressCounter;
     private final LocalProbe probe;
-    private final NewClientCheck door;
+    private final NewClientCheck newClients;
     private final ClientAccessWatch clients;
-    private final PatientFiles files = new PatientFiles();
+    private final TimedFileAccess files = new TimedFileAccess();
     private @Nullable PostmasterPid lastFile;
     private final Function<ServerProcess, MemberState> memberState;
 
-    private final ProbePace pace = new ProbePace();
+    private final ProbeInterval pace = new ProbeInterval();
     private final ApplyDelay applyDelay = new ApplyDelay();
 
     private volatile @Nullable Postmaster postmaster;
@@ -73,7 +73,7 @@ public final class ServerMonitor {
     private volatile boolean refuses;
 
     /// Whether the server answers, and has refused the agent's login.
-    private volatile boolean shutOut;
+    private volatile boolean lockedOut;
 
     private boolean hadAnswered;
     private long directoryNanos = System.nanoTime();
@@ -81,14 +81,14 @@ public final class ServerMonitor {
     private volatile WantedParameters wanted = WantedParameters.NOTHING;
     private volatile boolean closed;
     private volatile boolean mayRest;
-    private volatile long newsNanos = System.nanoTime();
+    private volatile long changedAtNanos = System.nanoTime();
 
     private volatile BooleanSupplier isChanging = () -> false;
 
     public ServerMonitor(
-            PostgresSettings settings,
+            InstanceSettings settings,
             TimeSource time,
-            ProbeBoard board,
+            ProbeResultHolder probeResults,
             Runnable wake,
             DirectoryWatch directory,
             InstanceProcesses processes,
@@ -98,17 +98,18 @@ public final class ServerMonitor {
             Function<ServerProcess, MemberState> memberState) {
         this.settings = settings;
         this.time = time;
-        this.board = board;
+        this.probeResults = probeResults;
         this.wake = wake;
         this.directory = directory;
         this.processes = processes;
         this.progressCounter = progressCounter;
         this.probe = new LocalProbe(settings, sessions, timelines, applyDelay);
-        this.door = new NewClientCheck(time, sessions::localAddress);
-        this.clients = new ClientAccessWatch(new LoginProbe(settings, sessions), time, board, wake);
+        this.newClients = new NewClientCheck(time, sessions::localAddress);
+        this.clients =
+                new ClientAccessWatch(new LoginProbe(settings, sessions), time, probeResults, wake);
         this.memberState = memberState;
         this.notAnsweringSince = time.now();
-        board.onDemand(this::poke);
+        probeResults.onDemand(this::poke);
         directory.tolerateWhile(() -> postmaster != null);
     }
 
@@ -127,7 +128,7 @@ public final class ServerMonitor {
                 .daemon()
                 .start(
                         () ->
-                                door.watch(
+                                newClients.watch(
                                         () -> rests() ? CALM : INTERVAL,
                                         () -> status != null,
                                         () -> closed));
@@ -150,7 +151,7 @@ public final class ServerMonitor {
             } catch (RuntimeException | IOException failure) {
                 LOG.warn("The look at the local server has failed", failure);
             }
-            awaitNextLook(beganNanos);
+            awaitNextPoll(beganNanos);
         }
         probe.disconnect();
         files.close();
@@ -165,34 +166,34 @@ public final class ServerMonitor {
     public boolean rests() {
         return mayRest
                 && status != null
-                && door.shutSince() == null
-                && System.nanoTime() - newsNanos > CALM.toNanos();
+                && newClients.refusingSince() == null
+                && System.nanoTime() - changedAtNanos > CALM.toNanos();
     }
 
     /// Asks now.
     public void poke() {
-        newsNanos = System.nanoTime();
+        changedAtNanos = System.nanoTime();
         pace.poke();
     }
 
     /// How soon the next answer comes.
-    public ProbePace pace() {
+    public ProbeInterval pace() {
         return pace;
     }
 
     /// Since when nobody new gets in, though the server answers; null while it takes clients.
-    public @Nullable Monotonic shutSince() {
-        return status == null ? null : door.shutSince();
+    public @Nullable Monotonic refusingSince() {
+        return status == null ? null : newClients.refusingSince();
     }
 
     /// Why every new login fails; null while logins work.
     public @Nullable LoginFailure loginFailure() {
-        return board.access().failure();
+        return probeResults.access().failure();
     }
 
     /// @param beganNanos when the last look began: answers that take long are not asked for less
     ///     often.
-    private void awaitNextLook(long beganNanos) {
+    private void awaitNextPoll(long beganNanos) {
         boolean starting = postmaster != null && status == null && !stopping && !refuses;
         Duration elapsed = Duration.ofNanos(System.nanoTime() - beganNanos);
         try {
@@ -210,35 +211,35 @@ public final class ServerMonitor {
         WantedParameters now = wanted.now(isChanging.getAsBoolean(), directory.standbyMinimums());
         Postmaster running = postmaster;
         if (running == null) {
-            running = files.look(this::findPostmaster, null);
+            running = files.access(this::findPostmaster, null);
         }
         ServerStatus answer = null;
         boolean isReady = false;
-        LocalProbe.Refusal refusal = LocalProbe.Refusal.NONE;
+        LocalProbe.LoginRefusal refusal = LocalProbe.LoginRefusal.NONE;
         if (running != null && running.isRunning()) {
             PostmasterPid file =
-                    files.look(() -> PostmasterPid.read(settings.dataDirectory()), lastFile);
+                    files.access(() -> PostmasterPid.read(settings.dataDirectory()), lastFile);
             lastFile = file;
             if (file != null && file.pid() == running.pid()) {
-                if (file.status() == PostmasterPid.Status.STOPPING) {
+                if (file.status() == PostmasterPid.PostmasterStatus.STOPPING) {
                     stopping = true;
-                } else if (!stopping && file.status() == PostmasterPid.Status.READY) {
-                    answer = probe.ask(running, askedAt, now, () -> stopping);
+                } else if (!stopping && file.status() == PostmasterPid.PostmasterStatus.READY) {
+                    answer = probe.query(running, askedAt, now, () -> stopping);
                     refusal = probe.refusal();
                     isReady = true;
                 }
             }
         }
         noteClientAccess(isReady ? running : null, answer, askedAt);
-        boolean isFull = refusal == LocalProbe.Refusal.TOO_MANY_CLIENTS;
+        boolean isFull = refusal == LocalProbe.LoginRefusal.TOO_MANY_CLIENTS;
         boolean isOnlySlow = clients.isOnlyStatusSlow();
         // A server that nobody knows as a primary may be one only when it is full.
         refuses =
                 asPrimary == null
                         ? isFull && !isStandby
-                        : refusal != LocalProbe.Refusal.NONE || isOnlySlow;
-        boolean wasShutOut = shutOut;
-        shutOut = refusal == LocalProbe.Refusal.WRONG_LOGIN;
+                        : refusal != LocalProbe.LoginRefusal.NONE || isOnlySlow;
+        boolean wasLockedOut = lockedOut;
+        lockedOut = refusal == LocalProbe.LoginRefusal.WRONG_LOGIN;
         note(running, answer);
         if (isStandby && (isFull || isOnlySlow)) {
             // A standby that serves its clients is not a start that has stalled.
@@ -255,11 +256,11 @@ public final class ServerMonitor {
                 || !rests()
                 || System.nanoTime() - directoryNanos > CALM.toNanos()) {
             directoryNanos = System.nanoTime();
-            files.look(() -> directory.refresh(freshness), directory.latest());
+            files.access(() -> directory.refresh(freshness), directory.latest());
         }
         publish(askedAt);
-        if (isNews(before, status) || (shutOut && !wasShutOut)) {
-            newsNanos = System.nanoTime();
+        if (hasChanged(before, status) || (lockedOut && !wasLockedOut)) {
+            changedAtNanos = System.nanoTime();
             wake.run();
         }
     }
@@ -273,7 +274,7 @@ public final class ServerMonitor {
             clients.statusAnswered(answer);
         } else if (probe.hasTimedOut()) {
             clients.statusTimedOut(askedAt);
-        } else if (probe.refusal() == LocalProbe.Refusal.TOO_MANY_CLIENTS) {
+        } else if (probe.refusal() == LocalProbe.LoginRefusal.TOO_MANY_CLIENTS) {
             clients.statusFoundServerFull();
         } else {
             clients.statusFailed();
@@ -295,7 +296,7 @@ public final class ServerMonitor {
         }
     }
 
-    private static boolean isNews(@Nullable ServerStatus before, @Nullable ServerStatus after) {
+    private static boolean hasChanged(@Nullable ServerStatus before, @Nullable ServerStatus after) {
         if (before == null || after == null) {
             return (before == null) != (after == null);
         }
@@ -315,16 +316,17 @@ public final class ServerMonitor {
 
     void publish(Monotonic askedAt) {
         ServerStatus known = status == null && refuses ? asPrimary : status;
-        Monotonic shut = door.shutSince();
+        Monotonic shut = newClients.refusingSince();
         if (known != null
                 && known.inRecovery()
                 && shut != null
-                && shut.until(askedAt).compareTo(ProbeBoard.FRESH) > 0) {
+                && shut.until(askedAt).compareTo(ProbeResultHolder.FRESH) > 0) {
             // New readers have other standbys. A primary stays healthy until the slower login check
             // has failed, because a 503 makes the proxy close its sessions.
             known = null;
         }
-        board.publish(new ProbeBoard.Reading(known, askedAt, memberState.apply(observe())));
+        probeResults.publish(
+                new ProbeResultHolder.ProbeReading(known, askedAt, memberState.apply(observe())));
     }
 
     /// Looks for a postmaster that somebody else has started. Null when there is none.
@@ -341,7 +343,7 @@ public final class ServerMonitor {
             long nameless = processes.postmasterByChildren();
             return nameless == 0 ? null : adopt(nameless);
         } catch (IOException unreadable) {
-            probe.complain("postmaster.pid cannot be read: " + unreadable.getMessage());
+            probe.recordError("postmaster.pid cannot be read: " + unreadable.getMessage());
         } catch (IllegalStateException | UncheckedIOException unknown) {
             LOG.warn("It cannot be told now whether a server runs: {}", unknown.getMessage());
         }
@@ -396,7 +398,7 @@ public final class ServerMonitor {
         try {
             endOrphans();
             lockLeft = crashed && hasLeftLock(gone);
-            directory.refreshWithin(Freshness.EXACT, DirectoryWatch.PATIENCE);
+            directory.refreshWithTimeout(Freshness.EXACT, DirectoryWatch.TIMEOUT);
         } catch (RuntimeException bug) {
             LOG.error("What the postmaster has left behind could not be looked at", bug);
         } finally {
@@ -413,9 +415,9 @@ public final class ServerMonitor {
     }
 
     private boolean hasLeftLock(Postmaster gone) {
-        PatientFiles disk = new PatientFiles();
+        TimedFileAccess disk = new TimedFileAccess();
         try {
-            return disk.look(
+            return disk.access(
                     () -> PostmasterPid.holder(settings.dataDirectory()) == gone.pid(), false);
         } catch (IOException unreadable) {
             return false;
@@ -442,12 +444,12 @@ public final class ServerMonitor {
         return applyDelay;
     }
 
-    public boolean isShutOut() {
-        return shutOut;
+    public boolean isLockedOut() {
+        return lockedOut;
     }
 
-    public String complaint() {
-        return probe.complaint();
+    public String lastError() {
+        return probe.lastError();
     }
 
     public boolean isDown() {
@@ -467,7 +469,7 @@ public final class ServerMonitor {
     }
 
     /// @param commands whether the server's configuration may be written at this moment.
-    public void askWhileChanging(BooleanSupplier commands) {
+    public void pollWhileChanging(BooleanSupplier commands) {
         isChanging = commands;
     }
 
@@ -484,7 +486,7 @@ public final class ServerMonitor {
         boolean alive = !stops && !orphansLeft;
         if (known != null
                 && alive
-                && known.askedAt().until(time.now()).compareTo(ProbeBoard.FRESH) < 0) {
+                && known.askedAt().until(time.now()).compareTo(ProbeResultHolder.FRESH) < 0) {
             return new ServerProcess.Answering(known);
         }
         return new ServerProcess.NotAnswering(

@@ -4,9 +4,9 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.config.AgentHbaLine;
 import io.tamada.postgres.files.PostmasterPid;
-import io.tamada.postgres.settings.PostgresSettings;
-import io.tamada.postgres.settings.PostgresSettings.LocalAccess;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ public final class Sessions {
     public static final String UNIX_SOCKET_FACTORY =
             "org.newsclub.net.unix.AFUNIXSocketFactory$FactoryArg";
 
-    public enum Kind {
+    public enum SessionKind {
         ORDINARY,
         /// An ordinary session that logs in as a client does: with TLS if it is offered, with the
         /// code that users run at each login, and with the whole timeout for the login.
@@ -72,7 +72,7 @@ public final class Sessions {
                     + " ORDER BY datname LIMIT 1";
 
     /// The ways of the agent into its own server.
-    private enum Door {
+    private enum LoginPath {
         /// As everybody does, by the settings.
         USUAL,
         /// The same without the code that users have run at each login.
@@ -81,7 +81,7 @@ public final class Sessions {
         OWN
     }
 
-    private final PostgresSettings settings;
+    private final InstanceSettings settings;
 
     /// The version of the server that was reached last; zero before the first.
     private volatile int major;
@@ -91,9 +91,9 @@ public final class Sessions {
 
     /// Whether pg_hba.conf has rejected the usual way for a login check. That way is then not tried
     /// first, because each rejection is an error in the server log.
-    private volatile boolean checksByOwnDoor;
+    private volatile boolean checksByOwnLoginPath;
 
-    public Sessions(PostgresSettings settings) {
+    public Sessions(InstanceSettings settings) {
         this.settings = settings;
     }
 
@@ -104,23 +104,28 @@ public final class Sessions {
 
     /// To the local server.
     ///
-    /// @param answerWithin for each answer; rounded up to a second while connecting.
-    public Connection local(Role role, Kind kind, Duration answerWithin) throws SQLException {
-        return local(role, kind, answerWithin, null);
+    /// @param responseTimeout for each answer; rounded up to a second while connecting.
+    public Connection local(DatabaseRole role, SessionKind kind, Duration responseTimeout)
+            throws SQLException {
+        return local(role, kind, responseTimeout, null);
     }
 
     /// @param database null for the agent's own.
-    public Connection local(Role role, Kind kind, Duration answerWithin, @Nullable String database)
+    public Connection local(
+            DatabaseRole role,
+            SessionKind kind,
+            Duration responseTimeout,
+            @Nullable String database)
             throws SQLException {
         try {
-            return local(Door.USUAL, role, kind, answerWithin, database);
+            return local(LoginPath.USUAL, role, kind, responseTimeout, database);
         } catch (SQLException refused) {
-            Door other = otherDoor(refused, role);
+            LoginPath other = otherLoginPath(refused, role);
             if (other == null) {
                 throw refused;
             }
             try {
-                return local(other, role, kind, answerWithin, database);
+                return local(other, role, kind, responseTimeout, database);
             } catch (SQLException alsoRefused) {
                 refused.addSuppressed(alsoRefused);
                 throw refused;
@@ -132,59 +137,64 @@ public final class Sessions {
     ///
     /// @param database null for the agent's own.
     Connection forLoginCheck(Duration timeout, @Nullable String database) throws SQLException {
-        Role role = settings.roles().superuser();
+        DatabaseRole role = settings.roles().superuser();
         try {
             return local(
-                    checksByOwnDoor ? Door.OWN : Door.USUAL,
+                    checksByOwnLoginPath ? LoginPath.OWN : LoginPath.USUAL,
                     role,
-                    Kind.LOGIN_CHECK,
+                    SessionKind.LOGIN_CHECK,
                     timeout,
                     database);
         } catch (SQLException refused) {
-            if (otherDoor(refused, role) != Door.OWN) {
+            if (otherLoginPath(refused, role) != LoginPath.OWN) {
                 throw refused;
             }
-            checksByOwnDoor = !checksByOwnDoor;
+            checksByOwnLoginPath = !checksByOwnLoginPath;
             return local(
-                    checksByOwnDoor ? Door.OWN : Door.USUAL,
+                    checksByOwnLoginPath ? LoginPath.OWN : LoginPath.USUAL,
                     role,
-                    Kind.LOGIN_CHECK,
+                    SessionKind.LOGIN_CHECK,
                     timeout,
                     database);
         }
     }
 
     /// Where to try once more; null where that is of no use.
-    private static @Nullable Door otherDoor(SQLException refused, Role role) {
-        if (isShutOut(refused)) {
+    private static @Nullable LoginPath otherLoginPath(SQLException refused, DatabaseRole role) {
+        if (isLockedOut(refused)) {
             return role.password() == null || state(refused).equals(WRONG_PASSWORD)
                     ? null
-                    : Door.OWN;
+                    : LoginPath.OWN;
         }
-        return SessionSettings.mayBeUsersCode(state(refused)) ? Door.WITHOUT_USERS_CODE : null;
+        return SessionSettings.mayBeUsersCode(state(refused)) ? LoginPath.WITHOUT_USERS_CODE : null;
     }
 
     private Connection local(
-            Door door, Role role, Kind kind, Duration answerWithin, @Nullable String database)
+            LoginPath endpoint,
+            DatabaseRole role,
+            SessionKind kind,
+            Duration responseTimeout,
+            @Nullable String database)
             throws SQLException {
-        Properties properties = properties(role, kind, answerWithin);
-        if (door != Door.USUAL && kind != Kind.LOGIN_CHECK) {
+        Properties properties = properties(role, kind, responseTimeout);
+        if (endpoint != LoginPath.USUAL && kind != SessionKind.LOGIN_CHECK) {
             int version = SessionSettings.major(settings.dataDirectory());
             properties.setProperty("options", SessionSettings.withoutUsersCode(version));
         }
-        if (kind != Kind.REPLICATION && role.name().equals(settings.roles().superuser().name())) {
+        if (kind != SessionKind.REPLICATION
+                && role.name().equals(settings.roles().superuser().name())) {
             properties.setProperty(
                     "options", properties.getProperty("options") + SessionSettings.UNTRACKED);
         }
-        if (door == Door.OWN) {
+        if (endpoint == LoginPath.OWN) {
             properties.setProperty("localSocketAddress", AgentHbaLine.ADDRESS);
             properties.setProperty("sslmode", "disable");
-            return open(localAddress(), properties, answerWithin, database);
+            return open(localAddress(), properties, responseTimeout, database);
         }
         // Without encryption first: it is this machine, and TLS costs memory.
-        properties.putIfAbsent("sslmode", kind == Kind.LOGIN_CHECK ? "prefer" : "allow");
+        properties.putIfAbsent("sslmode", kind == SessionKind.LOGIN_CHECK ? "prefer" : "allow");
         LocalAccess access = settings.localAccess();
-        if (kind == Kind.REPLICATION ? access.socketForReplication() : access.socket()) {
+        if (kind == SessionKind.REPLICATION ? access.socketForReplication() : access.socket()) {
             String directory = socketDirectory();
             if (directory != null) {
                 properties.setProperty("sslmode", "disable");
@@ -195,7 +205,7 @@ public final class Sessions {
                 return open(
                         new Upstream("localhost", settings.listen().port()),
                         properties,
-                        answerWithin,
+                        responseTimeout,
                         database);
             }
         }
@@ -207,14 +217,18 @@ public final class Sessions {
                         ? new Upstream("localhost", here.port())
                         : here,
                 properties,
-                answerWithin,
+                responseTimeout,
                 database);
     }
 
     /// Whether the local server gets as far as to look at a login, in a place that its clients
     /// cannot take. A refusal will do, so this needs neither password nor certificate.
-    boolean looksAtLogins(Role role, Duration answerWithin) {
-        try (Connection _ = local(Role.of(role.name(), null), Kind.REPLICATION, answerWithin)) {
+    boolean checksLogins(DatabaseRole role, Duration responseTimeout) {
+        try (Connection _ =
+                local(
+                        DatabaseRole.of(role.name(), null),
+                        SessionKind.REPLICATION,
+                        responseTimeout)) {
             return true;
         } catch (SQLException refused) {
             return isVerdict(refused);
@@ -240,27 +254,28 @@ public final class Sessions {
 
     /// Whether the agent is kept out by what somebody has set, here or on the server: that is no
     /// silence. A certificate that has run out is such a thing, too.
-    static boolean isShutOut(SQLException failure) {
+    static boolean isLockedOut(SQLException failure) {
         return isVerdict(failure)
                 || isCausedBy(failure, List.of(TlsFileException.class, CertificateException.class));
     }
 
     /// To another member.
-    public Connection remote(Upstream server, Role role, Kind kind, Duration answerWithin)
+    public Connection remote(
+            Upstream server, DatabaseRole role, SessionKind kind, Duration responseTimeout)
             throws SQLException {
-        Properties properties = properties(role, kind, answerWithin);
+        Properties properties = properties(role, kind, responseTimeout);
         properties.putIfAbsent("sslmode", "prefer");
-        if (server.isOneOfSeveral() && kind == Kind.ORDINARY) {
+        if (server.isOneOfSeveral() && kind == SessionKind.ORDINARY) {
             // Of several it is the primary that is meant.
             properties.setProperty("targetServerType", "primary");
         }
-        return open(server, properties, answerWithin, null);
+        return open(server, properties, responseTimeout, null);
     }
 
     private Connection open(
             Upstream server,
             Properties properties,
-            Duration answerWithin,
+            Duration responseTimeout,
             @Nullable String database)
             throws SQLException {
         String port = Integer.toString(server.port());
@@ -274,7 +289,7 @@ public final class Sessions {
             }
             connection = elsewhere(server.host(), port, properties);
         }
-        connection.setNetworkTimeout(Runnable::run, (int) answerWithin.toMillis());
+        connection.setNetworkTimeout(Runnable::run, (int) responseTimeout.toMillis());
         int version = connection.getMetaData().getDatabaseMajorVersion();
         if (version != major && !properties.containsKey("replication")) {
             major = version;
@@ -293,7 +308,7 @@ public final class Sessions {
     private static Connection elsewhere(String host, String port, Properties properties)
             throws SQLException {
         try {
-            return open(host, port, LocalAccess.USUAL_DATABASE, properties);
+            return open(host, port, LocalAccess.DEFAULT_DATABASE, properties);
         } catch (SQLException failure) {
             if (!isWithoutDatabase(failure)) {
                 throw failure;
@@ -334,7 +349,7 @@ public final class Sessions {
         return URLEncoder.encode(database, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    private Properties properties(Role role, Kind kind, Duration answerWithin) {
+    private Properties properties(DatabaseRole role, SessionKind kind, Duration responseTimeout) {
         Properties properties = new Properties();
         for (Map.Entry<String, String> option : role.options().entrySet()) {
             switch (option.getKey()) {
@@ -354,16 +369,16 @@ public final class Sessions {
         }
         properties.setProperty("ApplicationName", APPLICATION_NAME);
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
-        long seconds = Math.max(1, (answerWithin.toMillis() + 999) / 1000);
+        long seconds = Math.max(1, (responseTimeout.toMillis() + 999) / 1000);
         properties.setProperty(
                 "socketTimeout",
                 Long.toString(
-                        kind == Kind.LOGIN_CHECK
+                        kind == SessionKind.LOGIN_CHECK
                                 ? seconds
                                 : Math.min(seconds, CONNECT_TIMEOUT_SECONDS)));
         properties.setProperty("preferQueryMode", "simple");
         properties.setProperty("gssEncMode", "disable");
-        if (kind == Kind.REPLICATION) {
+        if (kind == SessionKind.REPLICATION) {
             properties.setProperty("replication", "true");
             properties.setProperty("assumeMinServerVersion", "13");
         } else {
@@ -425,7 +440,7 @@ public final class Sessions {
 
     /// Says what went wrong, and which role it was when access was refused.
     public static String explain(
-            SQLException failure, Role role, String settingsKey, Upstream server) {
+            SQLException failure, DatabaseRole role, String settingsKey, Upstream server) {
         String state = state(failure);
         String message = String.valueOf(failure.getMessage()).replace('\n', ' ');
         Throwable cause = failure.getCause();

@@ -2,8 +2,8 @@ package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.wal.Lsn;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -44,7 +44,7 @@ final class SourceSlots {
     /// @return the slot's `restart_lsn`; zero if it reserves no WAL; null if there is no such slot.
     /// @throws SQLException if it is not known whether the slot exists.
     @Nullable Lsn position(
-            Upstream server, Role role, int major, Statement replication, String slot)
+            Upstream server, DatabaseRole role, int major, Statement replication, String slot)
             throws SQLException {
         if (major >= FIRST_WITH_READ_REPLICATION_SLOT) {
             try (ResultSet row = replication.executeQuery("READ_REPLICATION_SLOT " + slot)) {
@@ -60,14 +60,14 @@ final class SourceSlots {
         }
     }
 
-    private Connection connect(Upstream server, Role role) throws SQLException {
+    private Connection connect(Upstream server, DatabaseRole role) throws SQLException {
         if (refusal != null
                 && refusal.server().equals(server)
                 && System.nanoTime() - refusal.atNanos() < REFUSED_LOGIN_INTERVAL.toNanos()) {
             throw refusal.failure();
         }
         try {
-            return sessions.remote(server, role, Kind.ORDINARY, timeout);
+            return sessions.remote(server, role, SessionKind.ORDINARY, timeout);
         } catch (SQLException failure) {
             if (Sessions.isVerdict(failure)
                     || Sessions.state(failure).equals(INSUFFICIENT_PRIVILEGE)) {

@@ -3,7 +3,7 @@ package io.tamada.postgres.server;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.files.PostmasterPid;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ public final class StaleLock {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleLock.class);
 
-    private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(10);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
     private StaleLock() {}
 
@@ -43,7 +43,7 @@ public final class StaleLock {
     /// A socket's lock outlives a data directory that was replaced. Its pid may be another
     /// program's by now, which the server would take for a postmaster.
     public static void forgetSockets(
-            PostgresSettings settings, List<Path> directories, InstanceProcesses processes) {
+            InstanceSettings settings, List<Path> directories, InstanceProcesses processes) {
         for (Path directory : directories) {
             Path lock = directory.resolve(".s.PGSQL." + settings.listen().port() + ".lock");
             try {
@@ -74,7 +74,7 @@ public final class StaleLock {
                 && Files.size(lock) == 0
                 && Files.getLastModifiedTime(lock)
                         .toInstant()
-                        .isBefore(Instant.now().minus(WRITTEN_WITHIN))) {
+                        .isBefore(Instant.now().minus(WRITE_TIMEOUT))) {
             DurableFiles.remove(lock);
         }
     }

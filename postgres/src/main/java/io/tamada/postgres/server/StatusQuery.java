@@ -10,8 +10,8 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import io.tamada.postgres.config.BlockingHba;
 import io.tamada.postgres.config.ConnInfo;
-import io.tamada.postgres.config.GatedHba;
 import io.tamada.postgres.config.ServerParameters;
 import io.tamada.postgres.config.WantedParameters;
 import io.tamada.postgres.files.TimelineFiles;
@@ -155,7 +155,7 @@ final class StatusQuery {
     }
 
     /// @param wanted the parameters as they should be.
-    ServerStatus ask(Connection connection, Monotonic askedAt, WantedParameters wanted)
+    ServerStatus query(Connection connection, Monotonic askedAt, WantedParameters wanted)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
             if (!connection.equals(preparedOn)) {
@@ -163,7 +163,7 @@ final class StatusQuery {
                 // sessions would pile up behind a lock until they fill every connection slot.
                 statement.execute(
                         "SET statement_timeout = "
-                                + LocalProbe.ANSWER_WITHIN.multipliedBy(2).toMillis());
+                                + LocalProbe.RESPONSE_TIMEOUT.multipliedBy(2).toMillis());
                 // Planning them takes the server longer than running them.
                 statement.execute(
                         "PREPARE replay AS %s PREPARE server AS %s PREPARE slots AS %s PREPARE standbys AS %s"
@@ -173,7 +173,7 @@ final class StatusQuery {
             statement.execute("EXECUTE replay; EXECUTE server; EXECUTE slots; EXECUTE standbys");
             Startup startup = startup(statement.getResultSet());
             statement.getMoreResults();
-            Row row = row(statement.getResultSet(), wanted);
+            StatusRow row = row(statement.getResultSet(), wanted);
             statement.getMoreResults();
             List<SlotState> slots = slots(statement.getResultSet());
             statement.getMoreResults();
@@ -207,11 +207,11 @@ final class StatusQuery {
         }
     }
 
-    /// @param told whether the positions tell all that the server has.
+    /// @param positionsComplete whether the positions tell all that the server has.
     /// @param process its process id and start, to tell it from a former one; the id is zero when
     ///     there is none.
     private record Startup(
-            boolean told,
+            boolean positionsComplete,
             long pid,
             String process,
             boolean waits,
@@ -232,7 +232,7 @@ final class StatusQuery {
                 rows.getBoolean("conflicts"));
     }
 
-    private static ReplayWait replayWait(Startup startup, Row row) {
+    private static ReplayWait replayWait(Startup startup, StatusRow row) {
         if (row.paused()) {
             // PostgreSQL also pauses by itself when the primary has raised a parameter.
             return row.isBelowMinimums() ? ReplayWait.NONE : ReplayWait.PAUSE;
@@ -254,14 +254,15 @@ final class StatusQuery {
                         });
     }
 
-    private Replay replay(Startup startup, Row row) {
+    private Replay replay(Startup startup, StatusRow row) {
         // What has come between two answers may not have been looked at yet.
         boolean isSettled = !row.streaming() && Objects.equals(row.received(), receivedLast);
         receivedLast = row.streaming() ? null : row.received();
         if (startup.waits()) {
             waited = startup.process();
         }
-        if (!startup.told() && (startup.pid() == 0 || !waited.equals(startup.process()))) {
+        if (!startup.positionsComplete()
+                && (startup.pid() == 0 || !waited.equals(startup.process()))) {
             return Replay.OWN;
         }
         if (startup.isHeldBack()) {
@@ -288,7 +289,7 @@ final class StatusQuery {
         seenEarly = answer.replaysOwn();
     }
 
-    private record Row(
+    private record StatusRow(
             @Nullable Lsn written,
             @Nullable String writingTimeline,
             @Nullable Lsn received,
@@ -303,14 +304,14 @@ final class StatusQuery {
             PendingRestart restart,
             int version,
             String started,
-            ServerStatus.Synchronous synchronous,
+            ServerStatus.SyncStatus synchronous,
             boolean decodes,
             Duration applyDelay,
             boolean isBelowMinimums) {}
 
-    private static Row row(ResultSet rows, WantedParameters wanted) throws SQLException {
+    private static StatusRow row(ResultSet rows, WantedParameters wanted) throws SQLException {
         rows.next();
-        return new Row(
+        return new StatusRow(
                 lsn(rows, "written"),
                 rows.getString("writing_timeline"),
                 lsn(rows, "received"),
@@ -329,9 +330,9 @@ final class StatusQuery {
                         rows.getBoolean("paused")),
                 rows.getInt("version"),
                 text(rows, "started"),
-                new ServerStatus.Synchronous(
+                new ServerStatus.SyncStatus(
                         text(rows, "standby_names"),
-                        GatedHba.gateOf(rows.getString("client_gate")),
+                        BlockingHba.admissionOf(rows.getString("client_gate")),
                         listens(rows.getLong("waiting_checkpointer")),
                         wanted.isChanging(),
                         rows.getBoolean("commits_wait")),
@@ -382,7 +383,7 @@ final class StatusQuery {
         return PendingRestart.of(changes);
     }
 
-    private Timeline timeline(Row row) {
+    private Timeline timeline(StatusRow row) {
         if (row.writingTimeline() != null) {
             Timeline writing = new Timeline(Integer.parseInt(row.writingTimeline(), 16));
             remember(writing, row.started());
@@ -421,7 +422,7 @@ final class StatusQuery {
                             rows.getBoolean("holds_vacuum"),
                             rows.getBoolean("lost"),
                             rows.getBoolean("kept_by_server"),
-                            whole(rows, "catalog_xmin"),
+                            longValue(rows, "catalog_xmin"),
                             rows.getBoolean("left_over")));
         }
         return slots;
@@ -442,7 +443,7 @@ final class StatusQuery {
                             lsn(rows, "write_lsn"),
                             lsn(rows, "flush_lsn"),
                             lsn(rows, "replay_lsn"),
-                            new ServerStatus.Lag(
+                            new ServerStatus.ReplicationLag(
                                     micros(rows, "write_lag"),
                                     micros(rows, "flush_lag"),
                                     micros(rows, "replay_lag")),
@@ -456,7 +457,7 @@ final class StatusQuery {
         return rows.wasNull() ? null : Duration.of(micros, ChronoUnit.MICROS);
     }
 
-    private static @Nullable Long whole(ResultSet rows, String column) throws SQLException {
+    private static @Nullable Long longValue(ResultSet rows, String column) throws SQLException {
         String text = rows.getString(column);
         return text == null ? null : Long.valueOf(text);
     }

@@ -2,12 +2,12 @@ package io.tamada.postgres.server;
 
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.RecoveryProgress;
-import io.tamada.core.postgres.RecoveryProgress.Trouble;
+import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.files.ConfiguredSettings;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -29,7 +29,7 @@ public final class StreamProbe implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final Duration SHORT = Duration.ofMillis(500);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /// PostgreSQL's undefined_file: the WAL segment has been removed.
     private static final String NO_SUCH_FILE = "58P01";
@@ -37,11 +37,11 @@ public final class StreamProbe implements AutoCloseable {
     private final InstanceParts instance;
     private final Runnable wake;
     private final Thread thread;
-    private final RemoteTimelineQuery look;
+    private final RemoteTimelineQuery remoteQuery;
     private final UpstreamNameCheck name;
     private final Runnable rewrite;
-    private volatile @Nullable Trouble trouble;
-    private volatile RecoveryProgress.@Nullable Remote remote;
+    private volatile @Nullable RecoveryProblem problem;
+    private volatile RecoveryProgress.@Nullable RemotePrimary remote;
     private volatile boolean closed;
 
     /// The postmaster that did not answer in the previous round, and the one whose files were read.
@@ -56,7 +56,7 @@ public final class StreamProbe implements AutoCloseable {
         this.name = new UpstreamNameCheck(instance);
         this.wake = wake;
         this.instance = instance;
-        this.look = new RemoteTimelineQuery(instance);
+        this.remoteQuery = new RemoteTimelineQuery(instance);
         this.thread = Thread.ofPlatform().name("upstream-probe").daemon().unstarted(this::run);
     }
 
@@ -64,19 +64,19 @@ public final class StreamProbe implements AutoCloseable {
         thread.start();
     }
 
-    public @Nullable Trouble trouble() {
-        return trouble;
+    public @Nullable RecoveryProblem problem() {
+        return problem;
     }
 
     /// What the cluster that this one follows has said since the server here has ended, or does not
     /// stream; null when it has not been asked since.
-    public RecoveryProgress.@Nullable Remote remote() {
+    public RecoveryProgress.@Nullable RemotePrimary remote() {
         return remote;
     }
 
-    private RecoveryProgress.@Nullable Remote askRemote(boolean matters) {
+    private RecoveryProgress.@Nullable RemotePrimary queryRemote(boolean matters) {
         Upstream server = Upstream.of(instance.configuration().remote());
-        return matters && server != null ? look.at(server) : null;
+        return matters && server != null ? remoteQuery.at(server) : null;
     }
 
     @Override
@@ -99,9 +99,9 @@ public final class StreamProbe implements AutoCloseable {
                             && status.upstream() != null;
             // One look later: a standby that has just been pointed at somebody needs a moment.
             try {
-                trouble = nowThirsty && thirsty && status != null ? ask(status) : null;
+                problem = nowThirsty && thirsty && status != null ? query(status) : null;
             } catch (RuntimeException bug) {
-                trouble = null;
+                problem = null;
                 LOG.error("The upstream could not be asked", bug);
             }
             thirsty = nowThirsty;
@@ -109,11 +109,11 @@ public final class StreamProbe implements AutoCloseable {
                     instance.monitor().isDown()
                             || (status != null && status.inRecovery() && !status.streaming());
             boolean wasUnasked = remote == null;
-            remote = askRemote(isApart);
+            remote = queryRemote(isApart);
             if (wasUnasked && remote != null) {
                 wake.run();
             }
-            if (isNamedAnew() || (nowThirsty && isWithoutPassword())) {
+            if (isRenamed() || (nowThirsty && isWithoutPassword())) {
                 rewrite.run();
             }
             boolean follows = instance.configuration().remote() != null;
@@ -146,11 +146,11 @@ public final class StreamProbe implements AutoCloseable {
     }
 
     /// Whether the cluster that is followed is to know this member by another name.
-    private boolean isNamedAnew() {
+    private boolean isRenamed() {
         Upstream there = Upstream.of(instance.configuration().remote());
         return there != null
                 && there.equals(instance.configuration().upstream())
-                && name.look(there);
+                && name.check(there);
     }
 
     /// Whether the passfile was cleaned away: Patroni's own samples have it in /tmp.
@@ -158,14 +158,15 @@ public final class StreamProbe implements AutoCloseable {
         return Files.notExists(instance.settings().pgpass());
     }
 
-    private @Nullable Trouble ask(ServerStatus status) {
+    private @Nullable RecoveryProblem query(ServerStatus status) {
         Upstream upstream = status.upstream();
         if (upstream == null) {
             return null;
         }
-        Role role = instance.settings().roles().replication();
+        DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
-                instance.sessions().remote(upstream, role, Kind.REPLICATION, ANSWER_WITHIN)) {
+                instance.sessions()
+                        .remote(upstream, role, SessionKind.REPLICATION, RESPONSE_TIMEOUT)) {
             CopyDual wal =
                     connection
                             .unwrap(PGConnection.class)
@@ -183,11 +184,13 @@ public final class StreamProbe implements AutoCloseable {
         }
     }
 
-    private static @Nullable Trouble verdict(SQLException refused, Role role, Upstream upstream) {
+    private static @Nullable RecoveryProblem verdict(
+            SQLException refused, DatabaseRole role, Upstream upstream) {
         String state = Sessions.state(refused);
         if (state.equals(NO_SUCH_FILE)) {
-            return new Trouble(
-                    Trouble.Kind.WAL_REMOVED, upstream + ": " + firstLine(refused.getMessage()));
+            return new RecoveryProblem(
+                    RecoveryProblem.ProblemKind.WAL_REMOVED,
+                    upstream + ": " + firstLine(refused.getMessage()));
         }
         // It sends nothing for now, which is an answer too: a server that has sent all of its WAL
         // only speaks up after a while. And at the end of a timeline it answers with rows, which
@@ -197,8 +200,8 @@ public final class StreamProbe implements AutoCloseable {
         boolean isSilent = refused.getCause() instanceof SocketTimeoutException;
         boolean isUnreachable = state.startsWith("08") && !isSilent;
         return serverSaidNo || isUnreachable
-                ? new Trouble(
-                        Trouble.Kind.OTHER,
+                ? new RecoveryProblem(
+                        RecoveryProblem.ProblemKind.OTHER,
                         Sessions.explain(refused, role, "replication", upstream))
                 : null;
     }

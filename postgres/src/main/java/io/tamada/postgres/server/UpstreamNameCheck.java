@@ -4,8 +4,8 @@ import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.slot.SlotName;
 import io.tamada.core.wal.Lsn;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 final class UpstreamNameCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamNameCheck.class);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
-    private static final Duration ASK_EVERY = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /// The member of a leftover slot may return, so such a slot is checked more often.
     private static final Duration LEFTOVER_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -36,19 +36,19 @@ final class UpstreamNameCheck {
     private final SourceSlots slots;
     private final NamesakeSlot namesake = new NamesakeSlot();
     private boolean leftoverSlot;
-    private long askedAtNanos = System.nanoTime() - ASK_EVERY.toNanos();
+    private long askedAtNanos = System.nanoTime() - POLL_INTERVAL.toNanos();
 
     UpstreamNameCheck(InstanceParts instance) {
         this.instance = instance;
-        this.slots = new SourceSlots(instance.sessions(), ANSWER_WITHIN);
+        this.slots = new SourceSlots(instance.sessions(), RESPONSE_TIMEOUT);
     }
 
     /// Asks now and then.
     ///
     /// @param server of the other cluster.
     /// @return whether the answer is another one than before.
-    boolean look(Upstream server) {
-        Duration interval = leftoverSlot ? LEFTOVER_CHECK_INTERVAL : ASK_EVERY;
+    boolean check(Upstream server) {
+        Duration interval = leftoverSlot ? LEFTOVER_CHECK_INTERVAL : POLL_INTERVAL;
         if (System.nanoTime() - askedAtNanos < interval.toNanos()) {
             return false;
         }
@@ -59,11 +59,12 @@ final class UpstreamNameCheck {
     }
 
     private boolean isFree(Upstream server) {
-        Role role = instance.settings().roles().replication();
+        DatabaseRole role = instance.settings().roles().replication();
         String name = instance.settings().memberName().value();
         String slot = SlotName.of(name);
         try (Connection connection =
-                        instance.sessions().remote(server, role, Kind.REPLICATION, ANSWER_WITHIN);
+                        instance.sessions()
+                                .remote(server, role, SessionKind.REPLICATION, RESPONSE_TIMEOUT);
                 Statement statement = connection.createStatement()) {
             int major = connection.getMetaData().getDatabaseMajorVersion();
             Set<String> awaited = synchronousStandbys(statement);

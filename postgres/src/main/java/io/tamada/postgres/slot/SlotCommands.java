@@ -1,6 +1,6 @@
 package io.tamada.postgres.slot;
 
-import io.tamada.core.port.PostgresControl.Begun;
+import io.tamada.core.port.PostgresControl.SubmitResult;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
@@ -8,8 +8,8 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.postgres.server.CommandQueue;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -29,10 +29,10 @@ public final class SlotCommands {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotCommands.class);
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     /// A logical slot has to wait for the transactions that run.
-    private static final Duration CREATION_WITHIN = Duration.ofSeconds(60);
+    private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String DUPLICATE_OBJECT = "42710";
 
@@ -83,9 +83,9 @@ public final class SlotCommands {
              WHERE target > confirmed_flush_lsn
             """;
 
-    private static final Duration DECODING_WITHIN = Duration.ofMinutes(10);
+    private static final Duration DECODING_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Duration SETTLED_WITHIN = Duration.ofSeconds(1);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(1);
 
     /// What PostgreSQL says of a slot whose WAL is gone: undefined_file, and
     /// object_not_in_prerequisite_state.
@@ -103,26 +103,26 @@ public final class SlotCommands {
 
     /// Waits a moment for what was asked for; not for logical slots that are moved along.
     public void settle() throws InterruptedException {
-        commands.awaitIdle(SETTLED_WITHIN);
+        commands.awaitIdle(SETTLE_TIMEOUT);
     }
 
-    public Begun create(PostgresCommand.CreateSlot slot) {
+    public SubmitResult create(PostgresCommand.CreateSlot slot) {
         return add(
                 slot,
                 () -> {
-                    if (once(null, ANSWER_WITHIN, CREATE, slot.name())) {
+                    if (once(null, RESPONSE_TIMEOUT, CREATE, slot.name())) {
                         LOG.info("Made the slot {}", slot.name());
                     }
                 });
     }
 
-    public Begun createLogical(PostgresCommand.CreateLogicalSlot slot) {
+    public SubmitResult createLogical(PostgresCommand.CreateLogicalSlot slot) {
         return add(
                 slot,
                 () -> {
                     if (once(
                             slot.database(),
-                            CREATION_WITHIN,
+                            CREATION_TIMEOUT,
                             CREATE_LOGICAL,
                             slot.plugin(),
                             slot.name())) {
@@ -131,21 +131,21 @@ public final class SlotCommands {
                 });
     }
 
-    public Begun drop(PostgresCommand.DropSlot slot) {
+    public SubmitResult drop(PostgresCommand.DropSlot slot) {
         return add(
                 slot,
                 () -> {
-                    if (execute(null, ANSWER_WITHIN, DROP, slot.name())) {
+                    if (execute(null, RESPONSE_TIMEOUT, DROP, slot.name())) {
                         LOG.warn("Dropped the slot {}", slot.name());
                     }
                 });
     }
 
     /// The latest positions replace those that still wait.
-    public Begun advance(PostgresCommand.AdvanceSlots slots) {
+    public SubmitResult advance(PostgresCommand.AdvanceSlots slots) {
         ServerStatus status = instance.monitor().status();
         if (status == null) {
-            return new Begun.Accepted();
+            return new SubmitResult.Accepted();
         }
         SortedMap<String, Lsn> physical = new TreeMap<>();
         SortedMap<String, SortedMap<String, Lsn>> logical = new TreeMap<>();
@@ -169,14 +169,14 @@ public final class SlotCommands {
         if (!physical.isEmpty()) {
             queued &= commands.add("advance", () -> advance(physical));
         }
-        return ServerCommands.begun(queued);
+        return ServerCommands.submitResult(queued);
     }
 
     private void advanceLogical(String database, Map<String, Lsn> positions) throws SQLException {
         if (instance.monitor().status() == null) {
             return;
         }
-        try (Connection connection = connect(database, DECODING_WITHIN);
+        try (Connection connection = connect(database, DECODING_TIMEOUT);
                 PreparedStatement statement = connection.prepareStatement(ADVANCE_LOGICAL)) {
             for (Map.Entry<String, Lsn> slot : positions.entrySet()) {
                 advanceLogical(statement, slot.getKey(), slot.getValue());
@@ -199,15 +199,15 @@ public final class SlotCommands {
         }
     }
 
-    private Begun add(Object key, CommandQueue.Work work) {
-        return ServerCommands.begun(commands.add(key, work));
+    private SubmitResult add(Object key, CommandQueue.Work work) {
+        return ServerCommands.submitResult(commands.add(key, work));
     }
 
     private void advance(Map<String, Lsn> positions) throws SQLException {
         if (instance.monitor().status() == null) {
             return;
         }
-        try (Connection connection = connect(null, ANSWER_WITHIN);
+        try (Connection connection = connect(null, RESPONSE_TIMEOUT);
                 PreparedStatement statement = connection.prepareStatement(ADVANCE)) {
             for (Map.Entry<String, Lsn> slot : positions.entrySet()) {
                 statement.setString(1, slot.getValue().toString());
@@ -228,10 +228,10 @@ public final class SlotCommands {
     }
 
     /// The member itself may have made its slot in this moment, before it clones.
-    private boolean once(@Nullable String database, Duration within, String sql, String... values)
+    private boolean once(@Nullable String database, Duration timeout, String sql, String... values)
             throws SQLException {
         try {
-            return execute(database, within, sql, values);
+            return execute(database, timeout, sql, values);
         } catch (SQLException failure) {
             if (DUPLICATE_OBJECT.equals(failure.getSQLState())) {
                 return false;
@@ -242,12 +242,12 @@ public final class SlotCommands {
 
     /// @return whether it had anything to do.
     private boolean execute(
-            @Nullable String database, Duration within, String sql, String... values)
+            @Nullable String database, Duration timeout, String sql, String... values)
             throws SQLException {
         if (instance.monitor().status() == null) {
             return false;
         }
-        try (Connection connection = connect(database, within);
+        try (Connection connection = connect(database, timeout);
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < values.length; i++) {
                 statement.setString(i + 1, values[i]);
@@ -261,8 +261,8 @@ public final class SlotCommands {
     }
 
     /// @param database null for the agent's own.
-    private Connection connect(@Nullable String database, Duration within) throws SQLException {
-        Role superuser = instance.settings().roles().superuser();
-        return instance.sessions().local(superuser, Kind.ORDINARY, within, database);
+    private Connection connect(@Nullable String database, Duration timeout) throws SQLException {
+        DatabaseRole superuser = instance.settings().roles().superuser();
+        return instance.sessions().local(superuser, SessionKind.ORDINARY, timeout, database);
     }
 }

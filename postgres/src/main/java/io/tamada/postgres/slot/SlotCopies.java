@@ -1,7 +1,7 @@
 package io.tamada.postgres.slot;
 
 import io.tamada.core.cluster.SlotSettings.Logical;
-import io.tamada.core.port.PostgresControl.Begun;
+import io.tamada.core.port.PostgresControl.SubmitResult;
 import io.tamada.core.postgres.LeaderSlots;
 import io.tamada.core.postgres.LeaderSlots.OnLeader;
 import io.tamada.core.postgres.PostgresCommand;
@@ -10,18 +10,18 @@ import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.switchover.WalRecipients;
 import io.tamada.core.wal.Lsn;
-import io.tamada.postgres.config.LiveConfiguration.Part;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.config.RewindPrivileges;
-import io.tamada.postgres.operation.OngoingOperation;
-import io.tamada.postgres.operation.Outcome;
+import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.operation.ServerStart;
 import io.tamada.postgres.operation.ServerStop;
+import io.tamada.postgres.operation.TaskResult;
 import io.tamada.postgres.server.CommandQueue;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -45,7 +45,7 @@ public final class SlotCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotCopies.class);
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final String LEADS =
             """
@@ -93,11 +93,11 @@ public final class SlotCopies {
     private final InstanceParts instance;
     private final AtomicReference<StopMode> stopMode;
     private final Runnable wake;
-    private final CommandQueue questions = new CommandQueue("leader-slots");
+    private final CommandQueue queries = new CommandQueue("leader-slots");
     private final AtomicReference<LeaderSlots> known = new AtomicReference<>(LeaderSlots.NONE);
 
     /// Touched by the queue's thread only.
-    private String told = "";
+    private String logged = "";
 
     /// @param stopMode of a stop that is asked for while a copy stops the server.
     /// @param wake called when the leader has given another answer than before.
@@ -124,14 +124,15 @@ public final class SlotCopies {
                                 old.spoiled()));
     }
 
-    public Begun ask(Upstream leader) {
-        return ServerCommands.begun(questions.add("ask", () -> askNow(leader)));
+    public SubmitResult query(Upstream leader) {
+        return ServerCommands.submitResult(queries.add("ask", () -> queryNow(leader)));
     }
 
-    private void askNow(Upstream leader) {
-        Role role = instance.settings().roles().forRewind();
+    private void queryNow(Upstream leader) {
+        DatabaseRole role = instance.settings().roles().forRewind();
         try (Connection connection =
-                        instance.sessions().remote(leader, role, Kind.ORDINARY, ANSWER_WITHIN);
+                        instance.sessions()
+                                .remote(leader, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT);
                 Statement statement = connection.createStatement()) {
             boolean readable;
             try (ResultSet row = statement.executeQuery(LEADS)) {
@@ -157,20 +158,20 @@ public final class SlotCopies {
                                     restart == null ? null : Lsn.parse(restart)));
                 }
             }
-            tell(readable ? "" : RewindPrivileges.lacking(connection, role, "rewind"));
+            report(readable ? "" : RewindPrivileges.lacking(connection, role, "rewind"));
             change(old -> new LeaderSlots(leader, readable, slots, old.broken(), old.spoiled()));
         } catch (SQLException failure) {
-            tell(Sessions.explain(failure, role, "rewind", leader));
+            report(Sessions.explain(failure, role, "rewind", leader));
         }
     }
 
     /// Said once, not at every question.
-    private void tell(@org.jspecify.annotations.Nullable String trouble) {
-        String text = trouble == null ? "" : trouble;
-        if (!text.isEmpty() && !text.equals(told)) {
+    private void report(@org.jspecify.annotations.Nullable String problem) {
+        String text = problem == null ? "" : problem;
+        if (!text.isEmpty() && !text.equals(logged)) {
             LOG.warn("Logical slots cannot be copied: {}", text);
         }
-        told = text;
+        logged = text;
     }
 
     private void change(UnaryOperator<LeaderSlots> by) {
@@ -181,24 +182,24 @@ public final class SlotCopies {
     }
 
     /// Runs as an operation of its own.
-    public Outcome copy(OngoingOperation operation, PostgresCommand.CopySlots command)
+    public TaskResult copy(RunningTask operation, PostgresCommand.CopySlots command)
             throws IOException, InterruptedException {
         SortedMap<String, byte[]> states = states(operation, command);
         boolean runs = runs();
         if (runs) {
             ServerStatus status = instance.monitor().status();
             if (states.isEmpty() || status == null || !status.inRecovery()) {
-                return Outcome.CANCELLED;
+                return TaskResult.CANCELLED;
             }
             if (!wouldStartAgain()) {
-                return Outcome.CANCELLED;
+                return TaskResult.CANCELLED;
             }
             operation.progress("stopping for copies of logical slots");
             stopMode.set(StopMode.FAST);
-            Outcome stopped =
+            TaskResult stopped =
                     new ServerStop(instance, stopMode, () -> WalRecipients.NONE).run(operation);
-            if (!(stopped instanceof Outcome.Done) || operation.isCancelled()) {
-                return stopped instanceof Outcome.Done ? Outcome.CANCELLED : stopped;
+            if (!(stopped instanceof TaskResult.Done) || operation.isCancelled()) {
+                return stopped instanceof TaskResult.Done ? TaskResult.CANCELLED : stopped;
             }
         }
         if (!states.isEmpty() && !runs()) {
@@ -211,11 +212,11 @@ public final class SlotCopies {
             }
             forget(states.keySet());
         }
-        Outcome started =
-                new ServerStart(instance, Part.STANDBY, command.upstream()).run(operation);
-        if (started instanceof Outcome.Failed && !states.isEmpty() && !runs()) {
+        TaskResult started =
+                new ServerStart(instance, ServerRole.STANDBY, command.upstream()).run(operation);
+        if (started instanceof TaskResult.Failed && !states.isEmpty() && !runs()) {
             spoil(states.keySet());
-        } else if (started instanceof Outcome.Done && !states.isEmpty()) {
+        } else if (started instanceof TaskResult.Done && !states.isEmpty()) {
             findBroken(states.keySet());
         }
         return started;
@@ -225,7 +226,7 @@ public final class SlotCopies {
         try {
             List<String> reasons = instance.configuration().restartCheck().whyNoStart();
             if (!reasons.isEmpty()) {
-                tell(
+                report(
                         "the standby must restart for it, and would not start again: "
                                 + String.join("; ", reasons));
             }
@@ -237,9 +238,10 @@ public final class SlotCopies {
     }
 
     private void findBroken(java.util.Set<String> copied) {
-        Role superuser = instance.settings().roles().superuser();
+        DatabaseRole superuser = instance.settings().roles().superuser();
         try (Connection connection =
-                        instance.sessions().local(superuser, Kind.ORDINARY, ANSWER_WITHIN);
+                        instance.sessions()
+                                .local(superuser, SessionKind.ORDINARY, RESPONSE_TIMEOUT);
                 PreparedStatement statement = connection.prepareStatement(WITHOUT_WAL)) {
             statement.setString(1, String.join(",", copied));
             try (ResultSet rows = statement.executeQuery()) {
@@ -285,7 +287,7 @@ public final class SlotCopies {
     }
 
     private SortedMap<String, byte[]> states(
-            OngoingOperation operation, PostgresCommand.CopySlots command) {
+            RunningTask operation, PostgresCommand.CopySlots command) {
         SortedMap<String, byte[]> states = new TreeMap<>();
         String level = instance.configuration().wantedControlled().get("wal_level");
         if (!"logical".equalsIgnoreCase(level)) {
@@ -293,10 +295,14 @@ public final class SlotCopies {
             return states;
         }
         operation.progress("reading logical slots of " + command.leader());
-        Role role = instance.settings().roles().forRewind();
+        DatabaseRole role = instance.settings().roles().forRewind();
         try (Connection connection =
                         instance.sessions()
-                                .remote(command.leader(), role, Kind.ORDINARY, ANSWER_WITHIN);
+                                .remote(
+                                        command.leader(),
+                                        role,
+                                        SessionKind.ORDINARY,
+                                        RESPONSE_TIMEOUT);
                 PreparedStatement statement = connection.prepareStatement(STATES)) {
             statement.setString(1, String.join(",", command.slots().keySet()));
             try (ResultSet rows = statement.executeQuery()) {

@@ -2,12 +2,12 @@ package io.tamada.postgres.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.config.ConfigurationFiles.Recovery;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,19 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigurationFilesTest {
 
     @TempDir Path root;
-    private PostgresSettings settings;
+    private InstanceSettings settings;
     private ConfigurationFiles files;
     private Path data;
 
     ConfigurationFilesTest() {
-        settings = TestNode.settings(Path.of("/tmp"), "node-1", 5432);
+        settings = TestInstance.settings(Path.of("/tmp"), "node-1", 5432);
         files = new ConfigurationFiles(settings);
         data = settings.dataDirectory();
     }
 
     @BeforeEach
     void aFreshDataDirectory() throws Exception {
-        settings = TestNode.settings(root, "node-1", 5432);
+        settings = TestInstance.settings(root, "node-1", 5432);
         files = new ConfigurationFiles(settings);
         data = Files.createDirectory(settings.dataDirectory());
         Files.writeString(data.resolve("postgresql.conf"), "shared_buffers = 128MB\n");
@@ -43,7 +43,7 @@ class ConfigurationFilesTest {
 
     @Test
     void theOriginalIsIncludedAndEverythingManagedIsSet() throws Exception {
-        PostgresPart dynamic = dynamic(Map.of("work_mem", "8MB", "my.text", "it's"), List.of());
+        PostgresSection dynamic = dynamic(Map.of("work_mem", "8MB", "my.text", "it's"), List.of());
         assertThat(
                         write(
                                 dynamic,
@@ -99,7 +99,7 @@ class ConfigurationFilesTest {
 
     @Test
     void aFileOfTheUsersIsIncludedInPlaceOfTheOriginal() throws Exception {
-        PostgresPart custom = TestNode.config(Map.of(), "/etc/it's.conf").postgres();
+        PostgresSection custom = TestInstance.config(Map.of(), "/etc/it's.conf").postgres();
         write(custom, new Recovery(null, null, new TreeMap<>()));
         assertThat(Files.readString(data.resolve("postgresql.conf")))
                 .contains("\ninclude '/etc/it''s.conf'\n")
@@ -130,8 +130,8 @@ class ConfigurationFilesTest {
 
     @Test
     void membersGetInWithPasswordsThatAreKeptInTheOldForm() throws Exception {
-        PostgresPart plain = dynamic(Map.of(), List.of());
-        PostgresPart old = dynamic(Map.of("password_encryption", "md5"), List.of());
+        PostgresSection plain = dynamic(Map.of(), List.of());
+        PostgresSection old = dynamic(Map.of("password_encryption", "md5"), List.of());
         assertThat(files.access().passwordMethod(plain, false)).isEqualTo("scram-sha-256");
         assertThat(files.access().passwordMethod(plain, /* isRestored= */ true)).isEqualTo("md5");
         assertThat(files.access().passwordMethod(old, false)).isEqualTo("md5");
@@ -196,8 +196,9 @@ class ConfigurationFilesTest {
         Files.writeString(
                 data.resolve("postgresql.auto.conf"),
                 "work_mem = '1MB'\nsynchronous_standby_names = '*'\n");
-        PostgresPart dynamic = dynamic(Map.of("synchronous_standby_names", "users"), List.of());
-        synchronous(dynamic, new SynchronousFile("ANY 1 (\"it's\",\"b\\c\")", ClientGate.OPEN));
+        PostgresSection dynamic = dynamic(Map.of("synchronous_standby_names", "users"), List.of());
+        synchronous(
+                dynamic, new SynchronousFile("ANY 1 (\"it's\",\"b\\c\")", ClientAdmission.OPEN));
 
         assertThat(Files.readString(data.resolve("postgresql.conf")))
                 .contains(
@@ -206,13 +207,13 @@ class ConfigurationFilesTest {
                 .doesNotContain("users", "tamada.client_gate");
         assertThat(data.resolve("postgresql.auto.conf")).hasContent("work_mem = '1MB'");
         assertThat(files.synchronousFile())
-                .isEqualTo(new SynchronousFile("ANY 1 (\"it's\",\"b\\c\")", ClientGate.OPEN));
+                .isEqualTo(new SynchronousFile("ANY 1 (\"it's\",\"b\\c\")", ClientAdmission.OPEN));
     }
 
     @Test
     void namesThatAlterSystemHasSetAreAChangeThatTheServerIsToldOf() throws Exception {
-        PostgresPart dynamic = dynamic(Map.of(), List.of());
-        SynchronousFile file = new SynchronousFile("\"b\"", ClientGate.OPEN);
+        PostgresSection dynamic = dynamic(Map.of(), List.of());
+        SynchronousFile file = new SynchronousFile("\"b\"", ClientAdmission.OPEN);
         synchronous(dynamic, file);
         assertThat(synchronous(dynamic, file)).isFalse();
         Files.writeString(data.resolve("postgresql.auto.conf"), "synchronous_standby_names = ''\n");
@@ -233,8 +234,8 @@ class ConfigurationFilesTest {
     void behindTheGateTheUsersOwnAccessRulesArePutAsideAndComeBack() throws Exception {
         String users = "host all web all md5\nlocal all all peer\n";
         Files.writeString(data.resolve("pg_hba.conf"), users);
-        PostgresPart dynamic = dynamic(Map.of(), List.of());
-        SynchronousFile shut = new SynchronousFile("\"b\"", ClientGate.SHUT);
+        PostgresSection dynamic = dynamic(Map.of(), List.of());
+        SynchronousFile shut = new SynchronousFile("\"b\"", ClientAdmission.SHUT);
         for (int again = 0; again < 2; again++) {
             synchronous(dynamic, shut);
             assertThat(Files.readString(data.resolve("pg_hba.conf")))
@@ -243,17 +244,18 @@ class ConfigurationFilesTest {
             assertThat(files.synchronousFile()).isEqualTo(shut);
         }
 
-        assertThat(synchronous(dynamic, new SynchronousFile("\"b\"", ClientGate.OPEN))).isTrue();
+        assertThat(synchronous(dynamic, new SynchronousFile("\"b\"", ClientAdmission.OPEN)))
+                .isTrue();
         assertThat(data.resolve("pg_hba.conf")).hasContent(users);
         assertThat(data.resolve("pg_hba.conf.tamada-open")).doesNotExist();
     }
 
     @Test
     void behindTheGateTheLinesOfTheConfigurationAreNarrowedToo() throws Exception {
-        PostgresPart dynamic = dynamic(Map.of(), List.of("host all all all md5"));
-        synchronous(dynamic, new SynchronousFile("", ClientGate.SHUT));
+        PostgresSection dynamic = dynamic(Map.of(), List.of("host all all all md5"));
+        synchronous(dynamic, new SynchronousFile("", ClientAdmission.SHUT));
         assertThat(Files.readString(data.resolve("pg_hba.conf"))).doesNotContain("host all all");
-        synchronous(dynamic, new SynchronousFile("", ClientGate.OPEN));
+        synchronous(dynamic, new SynchronousFile("", ClientAdmission.OPEN));
         assertThat(Files.readString(data.resolve("pg_hba.conf")))
                 .endsWith("host all all all md5\n");
     }
@@ -264,18 +266,18 @@ class ConfigurationFilesTest {
         Path main = data.resolve("postgresql.conf");
         Path base = data.resolve("postgresql.base.conf");
         Files.writeString(main, "# Written by another agent\ninclude 'postgresql.base.conf'\n");
-        write(PostgresPart.DEFAULTS, none);
+        write(PostgresSection.DEFAULTS, none);
         assertThat(base).as("without a saved copy").isEmptyFile();
 
         Files.createDirectories(settings.stateDirectory());
         Files.writeString(base, "work_mem = 5MB\n");
-        write(PostgresPart.DEFAULTS, none);
+        write(PostgresSection.DEFAULTS, none);
         Files.copy(main, base, StandardCopyOption.REPLACE_EXISTING);
-        write(PostgresPart.DEFAULTS, none);
+        write(PostgresSection.DEFAULTS, none);
         assertThat(base).as("after it included itself").hasContent("work_mem = 5MB");
     }
 
-    private boolean synchronous(PostgresPart dynamic, SynchronousFile file) throws Exception {
+    private boolean synchronous(PostgresSection dynamic, SynchronousFile file) throws Exception {
         ServerParameters parameters = ServerParameters.of(settings, dynamic, Map.of());
         return files.write(
                 parameters.withSynchronous(file, false),
@@ -285,13 +287,13 @@ class ConfigurationFilesTest {
                 null);
     }
 
-    private boolean write(PostgresPart dynamic, Recovery recovery) throws Exception {
+    private boolean write(PostgresSection dynamic, Recovery recovery) throws Exception {
         return files.write(
                 ServerParameters.of(settings, dynamic, Map.of()), dynamic, recovery, null, null);
     }
 
-    private static PostgresPart dynamic(Map<String, String> parameters, List<String> hba) {
-        return PostgresPart.DEFAULTS
+    private static PostgresSection dynamic(Map<String, String> parameters, List<String> hba) {
+        return PostgresSection.DEFAULTS
                 .with()
                 .usePgRewind(true)
                 .parameters(new TreeMap<>(parameters))

@@ -3,7 +3,7 @@ package io.tamada.postgres.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.Upstream;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,19 +29,21 @@ class ConnInfoTest {
     @Test
     void ofSeveralServersThePrimaryIsMeant() {
         Upstream several = new Upstream("10.0.0.1,10.0.0.2", 5433);
-        String conninfo = ConnInfo.forStandby(several, Role.of("rep", null), null, "node-a", null);
+        String conninfo =
+                ConnInfo.forStandby(several, DatabaseRole.of("rep", null), null, "node-a", null);
         assertThat(ConnInfo.parse(conninfo))
                 .containsEntry("host", "10.0.0.1,10.0.0.2")
                 .containsEntry("target_session_attrs", "read-write");
         assertThat(ConnInfo.upstreamOf(conninfo)).isEqualTo(several);
-        assertThat(ConnInfo.forStandby(AT, Role.of("rep", null), null, "node-a", null))
+        assertThat(ConnInfo.forStandby(AT, DatabaseRole.of("rep", null), null, "node-a", null))
                 .doesNotContain("target_session_attrs");
     }
 
     @Test
     void thePasswordOfAKeyStandsOnNoCommandLine() {
-        Role role =
-                new Role("rep", null, new TreeMap<>(Map.of("sslpassword", "hush", "sslkey", "k")));
+        DatabaseRole role =
+                new DatabaseRole(
+                        "rep", null, new TreeMap<>(Map.of("sslpassword", "hush", "sslkey", "k")));
         assertThat(ConnInfo.forStandby(AT, role, null, "node-a", null))
                 .contains("sslpassword=hush");
         assertThat(ConnInfo.forTool(AT, role, null, null))

@@ -7,7 +7,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixClock;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,21 +24,21 @@ class RestartCheckTest {
 
     @TempDir Path root;
 
-    private static void assertFound(TestNode node, String expected) throws Exception {
+    private static void assertFound(TestInstance node, String expected) throws Exception {
         assertThat(node.control.restartCheck().whyNoStart())
                 .singleElement()
                 .asString()
                 .contains(expected);
     }
 
-    private static void assertFoundWhileMissing(TestNode node, Path file) throws Exception {
+    private static void assertFoundWhileMissing(TestInstance node, Path file) throws Exception {
         Path away = Files.move(file, node.root.resolve("away"));
         assertFound(node, String.valueOf(file.getFileName()));
         Files.move(away, file);
     }
 
     private static void assertFoundWithLine(
-            TestNode node, String name, String line, String expected) throws Exception {
+            TestInstance node, String name, String line, String expected) throws Exception {
         Path file = node.settings.dataDirectory().resolve(name);
         String before = Files.readString(file);
         Files.writeString(file, before + line + "\n");
@@ -77,11 +77,11 @@ class RestartCheckTest {
                 .isZero();
         chmod(key, "rw-------");
         Files.copy(certificate, authority);
-        try (TestNode node =
-                new TestNode(
+        try (TestInstance node =
+                new TestInstance(
                         root,
                         "node-a",
-                        TestNode.parameters(
+                        TestInstance.parameters(
                                 Map.of(
                                         "ssl",
                                         "on",
@@ -117,7 +117,7 @@ class RestartCheckTest {
             assertFound(node, "chmod 0700");
             for (int round = 0; round < 2; round++) {
                 Monotonic now = new PosixClock().now();
-                node.board.demand();
+                node.probeResults.demand();
                 node.awaitStatus(status -> status.askedAt().isAtOrAfter(now));
             }
             assertThat(node.control.observe().directory())
@@ -134,7 +134,7 @@ class RestartCheckTest {
 
     @Test
     void anUnplannedStartRestoresADeletedBaseConfiguration() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             Path base = node.settings.dataDirectory().resolve("postgresql.base.conf");
             String original = Files.readString(base);

@@ -2,9 +2,9 @@ package io.tamada.postgres.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
-import io.tamada.postgres.TestNode;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.postgres.TestInstance;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class ServerParametersTest {
 
-    private static final PostgresSettings SETTINGS =
-            TestNode.settings(Path.of("/tmp"), "node-1", 5432);
+    private static final InstanceSettings SETTINGS =
+            TestInstance.settings(Path.of("/tmp"), "node-1", 5432);
 
     @Test
     void localOverridesDynamicAndControlledOverridesBoth() {
@@ -63,7 +63,7 @@ class ServerParametersTest {
 
     @Test
     void locksAreAsManyAsTheVersionHasByDefault() {
-        PostgresPart none = PostgresPart.DEFAULTS;
+        PostgresSection none = PostgresSection.DEFAULTS;
         assertThat(ServerParameters.of(SETTINGS, none, Map.of(), 18).controlled())
                 .containsEntry("max_locks_per_transaction", "64");
         assertThat(ServerParameters.of(SETTINGS, none, Map.of(), 19).controlled())
@@ -77,7 +77,7 @@ class ServerParametersTest {
     }
 
     private static ServerParameters of(Map<String, String> dynamic, Map<String, Integer> minimums) {
-        PostgresPart part = PostgresPart.DEFAULTS.withParameters(new TreeMap<>(dynamic));
+        PostgresSection part = PostgresSection.DEFAULTS.withParameters(new TreeMap<>(dynamic));
         return ServerParameters.of(SETTINGS, part, minimums);
     }
 }

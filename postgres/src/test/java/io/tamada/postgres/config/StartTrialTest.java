@@ -2,11 +2,11 @@ package io.tamada.postgres.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.ClusterConfig.PostgresPart;
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.InitdbTemplate;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,25 +22,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class StartTrialTest {
 
-    private static final PostgresPart NOTHING = PostgresPart.DEFAULTS;
+    private static final PostgresSection NOTHING = PostgresSection.DEFAULTS;
 
     @TempDir Path root;
 
-    private static PostgresPart parameter(String name, String value) {
+    private static PostgresSection parameter(String name, String value) {
         return part(Map.of(name, value), List.of(), List.of(), Map.of(), null);
     }
 
-    private static PostgresPart logins(List<String> hba, List<String> ident) {
+    private static PostgresSection logins(List<String> hba, List<String> ident) {
         return part(Map.of(), hba, ident, Map.of(), null);
     }
 
-    private static PostgresPart part(
+    private static PostgresSection part(
             Map<String, String> parameters,
             List<String> hba,
             List<String> ident,
             Map<String, String> recovery,
             @Nullable String file) {
-        return PostgresPart.DEFAULTS
+        return PostgresSection.DEFAULTS
                 .with()
                 .parameters(new TreeMap<>(parameters))
                 .hba(hba)
@@ -50,19 +50,20 @@ class StartTrialTest {
                 .build();
     }
 
-    private List<String> mistakes(PostgresSettings settings, PostgresPart wanted) throws Exception {
-        return StartTrial.mistakes(settings, root, wanted, new TreeMap<>());
+    private List<String> errors(InstanceSettings settings, PostgresSection wanted)
+            throws Exception {
+        return StartTrial.errors(settings, root, wanted, new TreeMap<>());
     }
 
     @Test
     void whatNoServerStartsWithIsFoundBeforeOneTries() throws Exception {
-        PostgresSettings settings = TestNode.settings(root, "n", 5432);
+        InstanceSettings settings = TestInstance.settings(root, "n", 5432);
         InitdbTemplate.copyInto(settings);
         Files.writeString(settings.dataDirectory().resolve("more.conf"), "work_mem = '5MB'\n");
 
-        assertThat(mistakes(settings, NOTHING)).isEmpty();
+        assertThat(errors(settings, NOTHING)).isEmpty();
         assertThat(
-                        mistakes(
+                        errors(
                                 settings,
                                 part(
                                         Map.of(
@@ -74,7 +75,7 @@ class StartTrialTest {
                                         "more.conf")))
                 .isEmpty();
 
-        Map<PostgresPart, String> wrong =
+        Map<PostgresSection, String> wrong =
                 Map.of(
                         parameter("shared_preload_libraries", "nobody_has_it"),
                         "could not access file \"nobody_has_it\"",
@@ -101,8 +102,8 @@ class StartTrialTest {
                         "contains no entries",
                         logins(List.of(), List.of("map somebody")),
                         "postgresql.pg_ident: ");
-        for (Map.Entry<PostgresPart, String> one : wrong.entrySet()) {
-            assertThat(mistakes(settings, one.getKey()))
+        for (Map.Entry<PostgresSection, String> one : wrong.entrySet()) {
+            assertThat(errors(settings, one.getKey()))
                     .singleElement()
                     .asString()
                     .contains(one.getValue());

@@ -2,13 +2,13 @@ package io.tamada.postgres.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class SynchronousNamesTest {
 
     /// Behind the gate the names are the agent's, whatever the mode is.
     private static PostgresCommand waitFor(StandbyNames names) {
-        return new PostgresCommand.SetSynchronousStandbys(names, ClientGate.SHUT);
+        return new PostgresCommand.SetSynchronousStandbys(names, ClientAdmission.SHUT);
     }
 
     private static StandbyNames named(String name) {
@@ -48,7 +48,7 @@ class SynchronousNamesTest {
     }
 
     /// As an agent does that dies before it has told the server.
-    private static void writeUntold(TestNode node, String from, String to) throws Exception {
+    private static void writeUntold(TestInstance node, String from, String to) throws Exception {
         Path file = node.settings.dataDirectory().resolve("postgresql.conf");
         String text = Files.readString(file);
         Files.writeString(file, text.replace(named(from).text(), named(to).text()));
@@ -56,7 +56,7 @@ class SynchronousNamesTest {
 
     @Test
     void namesThatAlterSystemHasChangedComeBack() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             node.begin(waitFor(named("b")));
             node.awaitAnswer(SHOW, named("b").text());
@@ -70,7 +70,7 @@ class SynchronousNamesTest {
 
     @Test
     void namesThatWereWrittenAndNeverToldComeIntoForce() throws Exception {
-        TestNode first = new TestNode(root, "node-a");
+        TestInstance first = new TestInstance(root, "node-a");
         first.bootstrap();
         first.begin(waitFor(named("b")));
         first.awaitAnswer(SHOW, named("b").text());
@@ -78,7 +78,7 @@ class SynchronousNamesTest {
         first.begin(waitFor(named("c")));
         first.awaitAnswer(SHOW, named("c").text());
         writeUntold(first, "c", "d");
-        try (TestNode next = first.successor(UnaryOperator.identity())) {
+        try (TestInstance next = first.successor(UnaryOperator.identity())) {
             next.awaitStatus(s -> s.synchronous().standbyNames().equals(named("c").text()));
             next.begin(waitFor(named("d")));
             next.awaitAnswer(SHOW, named("d").text());
@@ -86,7 +86,7 @@ class SynchronousNamesTest {
     }
 
     /// Whether a commit waits for a standby; it is let go then.
-    private static boolean waits(TestNode node, String table) throws Exception {
+    private static boolean waits(TestInstance node, String table) throws Exception {
         Thread commit = Thread.ofVirtual().start(() -> create(node, table));
         String let =
                 "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
@@ -98,7 +98,7 @@ class SynchronousNamesTest {
         return waits;
     }
 
-    private static void create(TestNode node, String table) {
+    private static void create(TestInstance node, String table) {
         try {
             String _ = node.query("CREATE TABLE " + table + " AS SELECT 1");
         } catch (SQLException failure) {
@@ -110,11 +110,11 @@ class SynchronousNamesTest {
     /// them, and not when a session shows them.
     @Test
     void aStoppedCheckpointerDoesNotListenThoughItLooksAsIfItWaited() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             node.awaitStatus(s -> s.synchronous().checkpointerListens());
             long checkpointer = Long.parseLong(node.query(CHECKPOINTER.formatted("pid")));
-            PosixKill.Sent _ = PosixKill.signal(checkpointer, PosixKill.SIGSTOP);
+            PosixKill.SignalResult _ = PosixKill.signal(checkpointer, PosixKill.SIGSTOP);
             node.begin(waitFor(named("b")));
             node.awaitStatus(
                     s ->
@@ -124,27 +124,28 @@ class SynchronousNamesTest {
                     .isEqualTo("CheckpointerMain");
             assertThat(waits(node, "acknowledged_alone")).isFalse();
 
-            PosixKill.Sent _ = PosixKill.signal(checkpointer, PosixKill.SIGCONT);
+            PosixKill.SignalResult _ = PosixKill.signal(checkpointer, PosixKill.SIGCONT);
             node.awaitStatus(s -> s.synchronous().checkpointerListens());
             assertThat(waits(node, "acknowledged_late")).isTrue();
         }
     }
 
-    private static void signalAll(TestNode node, int signal) throws Exception {
+    private static void signalAll(TestInstance node, int signal) throws Exception {
         for (long process : node.control.processes().find()) {
-            PosixKill.Sent _ = PosixKill.signal(process, signal);
+            PosixKill.SignalResult _ = PosixKill.signal(process, signal);
         }
     }
 
     /// Nobody tells it a second time: the loop has the new configuration behind it.
     @Test
     void aServerThatWasSilentWhenTheConfigurationChangedGetsItWhenItAnswers() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             signalAll(node, PosixKill.SIGSTOP);
             try {
                 LocalPostgres _ = node.await(seen -> seen.status() == null);
-                node.control.configure(TestNode.config(new TreeMap<>(Map.of("work_mem", "6MB"))));
+                node.control.configure(
+                        TestInstance.config(new TreeMap<>(Map.of("work_mem", "6MB"))));
                 // The queue of commands has had its turn.
                 node.begin(new PostgresCommand.Checkpoint());
             } finally {
@@ -158,8 +159,8 @@ class SynchronousNamesTest {
     @Test
     void aPrimaryThatLetsTheAgentNotInIsKnownToLive() throws Exception {
         SortedMap<String, String> few = new TreeMap<>(Map.of("max_connections", "25"));
-        try (TestNode node = new TestNode(root, "node-a")) {
-            node.control.configure(TestNode.config(few));
+        try (TestInstance node = new TestInstance(root, "node-a")) {
+            node.control.configure(TestInstance.config(few));
             node.bootstrap();
             List<Connection> clients = new ArrayList<>();
             fill(node, clients);
@@ -180,7 +181,7 @@ class SynchronousNamesTest {
         }
     }
 
-    private static void fill(TestNode node, List<Connection> clients) {
+    private static void fill(TestInstance node, List<Connection> clients) {
         try {
             while (clients.size() < 100) {
                 clients.add(node.connect());

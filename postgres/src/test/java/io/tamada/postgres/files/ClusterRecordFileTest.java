@@ -34,8 +34,8 @@ class ClusterRecordFileTest {
                     new Timeline(7),
                     12_000,
                     "{\"ttl\":30}",
-                    new ClusterRecord.Failsafe(true, Duration.ofSeconds(30)),
-                    new ClusterRecord.Said(
+                    new ClusterRecord.RecordedFailsafe(true, Duration.ofSeconds(30)),
+                    new ClusterRecord.LastLeaderState(
                             new Lsn(0x5000060),
                             new SyncState("b", List.of("a", "c"), 1),
                             new Timeline(9)));
@@ -106,7 +106,7 @@ class ClusterRecordFileTest {
                         3,
                         null,
                         RECORD.failsafe(),
-                        ClusterRecord.Said.NOTHING);
+                        ClusterRecord.LastLeaderState.EMPTY);
         try (ClusterRecordFile file = open(directory, "dmeo/x", A)) {
             assertThat(file.earlier()).isNull();
             assertThat(directory.resolve("cluster.json.a@demo")).exists();

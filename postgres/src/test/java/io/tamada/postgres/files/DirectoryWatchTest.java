@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.wal.Lsn;
 import io.tamada.postgres.DataDirectories;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.files.DirectoryWatch.Freshness;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,15 +30,16 @@ class DirectoryWatchTest {
 
     @TempDir Path root;
 
-    private @Nullable PostgresSettings settings;
+    private @Nullable InstanceSettings settings;
     private Path file = Path.of("");
 
     @BeforeEach
     void makeDirectory() throws IOException {
-        PostgresSettings s = TestNode.settings(root, "node-a", 1);
+        InstanceSettings s = TestInstance.settings(root, "node-a", 1);
         settings =
                 s.withBinaries(
-                        PostgresSettings.Binaries.in(Files.createDirectory(root.resolve("bin"))));
+                        InstanceSettings.PostgresBinaries.in(
+                                Files.createDirectory(root.resolve("bin"))));
         program("postgres", "#!/bin/sh\necho 'postgres (PostgreSQL) 15.1'\n");
         program("initdb", "#!/bin/sh\n");
         Path data = Files.createDirectory(s.dataDirectory());
@@ -84,7 +85,7 @@ class DirectoryWatchTest {
     }
 
     private DirectoryWatch watch(Duration forgiven) throws IOException {
-        PostgresSettings made = Objects.requireNonNull(settings);
+        InstanceSettings made = Objects.requireNonNull(settings);
         StateDirectory state = new StateDirectory(made.stateDirectory());
         state.create();
         return new DirectoryWatch(made, state, forgiven, Duration.ZERO);

@@ -3,11 +3,11 @@ package io.tamada.postgres.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.PostgresCommand;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Storage;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ class HangingDiskTest {
 
     @Test
     void aWriteThatHangsIsSeenWhileTheServerGoesOnAnswering() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             node.await(seen -> seen.storage().verdict() instanceof Storage.Good);
             Storage.Space room = Objects.requireNonNull(node.control.observe().storage().data());
@@ -38,7 +38,7 @@ class HangingDiskTest {
                     node.settings.dataDirectory().resolve("global").resolve(InstanceStorage.NAME);
             Files.delete(page);
             pipe(page);
-            node.await(seen -> seen.storage().verdict() instanceof Storage.Late);
+            node.await(seen -> seen.storage().verdict() instanceof Storage.Stalled);
             assertThat(node.control.observe().process())
                     .isInstanceOf(ServerProcess.Answering.class);
 
@@ -54,14 +54,14 @@ class HangingDiskTest {
 
     @Test
     void aReadThatHangsDoesNotMakeTheServerLookSilent() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             node.bootstrap();
             Path version = node.settings.dataDirectory().resolve("PG_VERSION");
             String text = Files.readString(version);
             Files.delete(version);
             pipe(version);
             long before = System.nanoTime();
-            while (System.nanoTime() - before < ProbeBoard.FRESH.multipliedBy(2).toNanos()) {
+            while (System.nanoTime() - before < ProbeResultHolder.FRESH.multipliedBy(2).toNanos()) {
                 assertThat(node.control.observe().process())
                         .isInstanceOf(ServerProcess.Answering.class);
                 Thread.sleep(Duration.ofMillis(50));

@@ -2,10 +2,10 @@ package io.tamada.postgres.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.operation.RunningLeftovers;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,12 +27,12 @@ class ReplacedDirectoryTest {
 
     @Test
     void anOldDirectoryThatIsPutBackIsKnownAndACopyIsNot() throws IOException {
-        PostgresSettings settings = TestNode.settings(root, "node-a", 5432);
+        InstanceSettings settings = TestInstance.settings(root, "node-a", 5432);
         Path data = settings.dataDirectory();
         StateDirectory state = new StateDirectory(settings.stateDirectory());
         state.create();
         instance(data);
-        new ReplacedDirectory(settings, state).makeRoom(0);
+        new ReplacedDirectory(settings, state).moveAsideOrWipe(0);
         state.mark(Mark.CLONE);
         Path aside = Objects.requireNonNull(state.aside()).path();
         assertThat(aside.resolve("global/pg_control")).exists();
@@ -52,13 +52,13 @@ class ReplacedDirectoryTest {
 
     @Test
     void whatARewindHasLeftIsNotTakenForWhole() throws IOException {
-        PostgresSettings settings = TestNode.settings(root, "node-a", 5432);
+        InstanceSettings settings = TestInstance.settings(root, "node-a", 5432);
         Path data = settings.dataDirectory();
         StateDirectory state = new StateDirectory(settings.stateDirectory());
         state.create();
         instance(data);
         state.mark(Mark.REWIND);
-        new ReplacedDirectory(settings, state).makeRoom(0);
+        new ReplacedDirectory(settings, state).moveAsideOrWipe(0);
         state.mark(Mark.CLONE);
         Files.move(Objects.requireNonNull(state.aside()).path(), data);
         assertThat(ReplacedDirectory.isBack(data, state)).isFalse();
@@ -66,7 +66,7 @@ class ReplacedDirectoryTest {
 
     @Test
     void aUsersProgramThatHasOutlivedItsAgentIsEnded() throws Exception {
-        PostgresSettings settings = TestNode.settings(root, "node-a", 5432);
+        InstanceSettings settings = TestInstance.settings(root, "node-a", 5432);
         Map<String, String> environment = new HashMap<>();
         RunningLeftovers.mark(environment, settings);
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", "sleep 1000; true");

@@ -24,7 +24,7 @@ class StorageProbeTest {
     private static final Monotonic START = new Monotonic(1_000_000_000_000L);
 
     /// A disk that answers each write when it is told to.
-    private static final class Disk implements StorageProbe.Target {
+    private static final class Disk implements StorageProbe.ProbeTarget {
         final BlockingQueue<String> begun = new LinkedBlockingQueue<>();
         final Semaphore answers = new Semaphore(0);
         volatile @Nullable IOException refusal;
@@ -91,13 +91,13 @@ class StorageProbeTest {
         assertThat(probe.observe().data()).isEqualTo(new Storage.Space(100, 200));
 
         pass(1);
-        assertThat(probe.observe().trouble()).isNull();
+        assertThat(probe.observe().problem()).isNull();
         pass(1);
-        assertThat(probe.observe().verdict()).isEqualTo(new Storage.Late(START));
+        assertThat(probe.observe().verdict()).isEqualTo(new Storage.Stalled(START));
         assertThat(probe.observe().data()).isEqualTo(new Storage.Space(100, 200));
 
         answer();
-        assertThat(probe.observe().trouble()).isNull();
+        assertThat(probe.observe().problem()).isNull();
     }
 
     @Test
@@ -115,11 +115,11 @@ class StorageProbeTest {
         assertThat(probe.observe().verdict()).isEqualTo(first);
 
         pass(60);
-        assertThat(probe.observe().verdict()).isEqualTo(new Storage.Late(START));
+        assertThat(probe.observe().verdict()).isEqualTo(new Storage.Stalled(START));
 
         disk.refusal = null;
         answer();
-        assertThat(probe.observe().trouble()).isNull();
+        assertThat(probe.observe().problem()).isNull();
         assertThat(news.take()).isEqualTo("news");
     }
 

@@ -2,9 +2,9 @@ package io.tamada.postgres.hooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.postgres.hooks.CallbackWatch.Call;
-import io.tamada.postgres.hooks.CallbackWatch.Moment;
-import io.tamada.postgres.hooks.CallbackWatch.Role;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackCall;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackEvent;
+import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
 import org.junit.jupiter.api.Test;
 
 class CallbackWatchTest {
@@ -13,70 +13,74 @@ class CallbackWatchTest {
 
     @Test
     void aServerThatIsFoundRunningHasStartedOnce() {
-        assertThat(watch.answers("one", Role.PRIMARY))
-                .isEqualTo(new Call(Moment.ON_START, "primary"));
-        assertThat(watch.answers("one", Role.PRIMARY)).isNull();
+        assertThat(watch.answers("one", CallbackRole.PRIMARY))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_START, "primary"));
+        assertThat(watch.answers("one", CallbackRole.PRIMARY)).isNull();
     }
 
     @Test
     void aPromotionIsAChangeOfRole() {
-        watch.answers("one", Role.REPLICA);
-        assertThat(watch.answers("one", Role.PRIMARY))
-                .isEqualTo(new Call(Moment.ON_ROLE_CHANGE, "primary"));
+        watch.answers("one", CallbackRole.REPLICA);
+        assertThat(watch.answers("one", CallbackRole.PRIMARY))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, "primary"));
     }
 
     @Test
     void aDemotedServerIsStoppedAsAPrimaryAndComesBackWithAnotherRole() {
-        watch.answers("one", Role.PRIMARY);
-        assertThat(watch.stopped(false)).isEqualTo(new Call(Moment.ON_STOP, "primary"));
-        assertThat(watch.answers("two", Role.REPLICA))
-                .isEqualTo(new Call(Moment.ON_ROLE_CHANGE, "replica"));
+        watch.answers("one", CallbackRole.PRIMARY);
+        assertThat(watch.stopped(false))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_STOP, "primary"));
+        assertThat(watch.answers("two", CallbackRole.REPLICA))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, "replica"));
     }
 
     @Test
     void aRestartByOrderIsNeitherAStopNorAStart() {
-        watch.answers("one", Role.REPLICA);
+        watch.answers("one", CallbackRole.REPLICA);
         assertThat(watch.stopped(true)).isNull();
-        assertThat(watch.answers("two", Role.REPLICA))
-                .isEqualTo(new Call(Moment.ON_RESTART, "replica"));
-        assertThat(watch.stopped(false)).isEqualTo(new Call(Moment.ON_STOP, "replica"));
-        assertThat(watch.answers("three", Role.REPLICA))
-                .isEqualTo(new Call(Moment.ON_START, "replica"));
+        assertThat(watch.answers("two", CallbackRole.REPLICA))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_RESTART, "replica"));
+        assertThat(watch.stopped(false))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_STOP, "replica"));
+        assertThat(watch.answers("three", CallbackRole.REPLICA))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_START, "replica"));
     }
 
     @Test
     void aServerThatComesBackByItselfHasStarted() {
-        watch.answers("one", Role.PRIMARY);
-        assertThat(watch.answers("two", Role.PRIMARY))
-                .isEqualTo(new Call(Moment.ON_START, "primary"));
+        watch.answers("one", CallbackRole.PRIMARY);
+        assertThat(watch.answers("two", CallbackRole.PRIMARY))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_START, "primary"));
     }
 
     @Test
     void nothingIsReloadedOrStoppedThatWasNeverSeen() {
         assertThat(watch.reloaded()).isNull();
         assertThat(watch.stopped(false)).isNull();
-        watch.answers("one", Role.PRIMARY);
-        assertThat(watch.reloaded()).isEqualTo(new Call(Moment.ON_RELOAD, "primary"));
+        watch.answers("one", CallbackRole.PRIMARY);
+        assertThat(watch.reloaded())
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_RELOAD, "primary"));
     }
 
     @Test
     void aStandbyLeaderIsAReplicaFirst() {
-        assertThat(watch.answers("one", Role.STANDBY_LEADER))
-                .isEqualTo(new Call(Moment.ON_START, "replica"));
-        assertThat(watch.answers("one", Role.STANDBY_LEADER))
-                .isEqualTo(new Call(Moment.ON_ROLE_CHANGE, "standby_leader"));
-        assertThat(watch.answers("one", Role.STANDBY_LEADER)).isNull();
-        assertThat(watch.answers("two", Role.REPLICA))
-                .isEqualTo(new Call(Moment.ON_ROLE_CHANGE, "replica"));
+        assertThat(watch.answers("one", CallbackRole.STANDBY_LEADER))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_START, "replica"));
+        assertThat(watch.answers("one", CallbackRole.STANDBY_LEADER))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, "standby_leader"));
+        assertThat(watch.answers("one", CallbackRole.STANDBY_LEADER)).isNull();
+        assertThat(watch.answers("two", CallbackRole.REPLICA))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, "replica"));
     }
 
     @Test
     void aPrimaryThatHandsOverWithoutAServerIsDemotedOnce() {
-        assertThat(watch.handedOver()).isNull();
-        watch.answers("one", Role.PRIMARY);
-        assertThat(watch.handedOver()).isEqualTo(new Call(Moment.ON_ROLE_CHANGE, "demoted"));
-        assertThat(watch.handedOver()).isNull();
-        assertThat(watch.answers("two", Role.REPLICA))
-                .isEqualTo(new Call(Moment.ON_ROLE_CHANGE, "replica"));
+        assertThat(watch.steppedDown()).isNull();
+        watch.answers("one", CallbackRole.PRIMARY);
+        assertThat(watch.steppedDown())
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, "demoted"));
+        assertThat(watch.steppedDown()).isNull();
+        assertThat(watch.answers("two", CallbackRole.REPLICA))
+                .isEqualTo(new CallbackCall(CallbackEvent.ON_ROLE_CHANGE, "replica"));
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StopMode;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +21,9 @@ class ArchiveBacklogTest {
 
     @Test
     void archiveCommandDoesNotReplaceArchiveLibrary() throws Exception {
-        try (TestNode node =
-                new TestNode(root, "node-a", TestNode.parameters(Map.of("archive_mode", "on")))) {
+        try (TestInstance node =
+                new TestInstance(
+                        root, "node-a", TestInstance.parameters(Map.of("archive_mode", "on")))) {
             node.bootstrap();
             assumeTrue(node.awaitStatus(_ -> true).serverVersion() >= 150_000);
             String segment = node.query("SELECT pg_walfile_name(pg_switch_wal())");

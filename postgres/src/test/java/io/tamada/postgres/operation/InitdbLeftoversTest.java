@@ -3,16 +3,16 @@ package io.tamada.postgres.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.platform.os.PosixClock;
 import io.tamada.postgres.InitdbTemplate;
 import io.tamada.postgres.LinuxPostgresControl;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -31,7 +31,7 @@ class InitdbLeftoversTest {
 
     @TempDir Path root;
 
-    private PostgresSettings settings = TestNode.settings(Path.of("/tmp"), "node-1", 5432);
+    private InstanceSettings settings = TestInstance.settings(Path.of("/tmp"), "node-1", 5432);
     private StateDirectory state = new StateDirectory(settings.stateDirectory());
     private Path data = settings.dataDirectory();
     private DataDirectory seen = new DataDirectory.Empty();
@@ -39,7 +39,7 @@ class InitdbLeftoversTest {
     /// What initdb makes, to its end, in a bootstrap that began just before.
     @BeforeEach
     void anInstanceOfInitdbAndTheMark() throws Exception {
-        settings = TestNode.settings(root, "node-1", 5432);
+        settings = TestInstance.settings(root, "node-1", 5432);
         state = new StateDirectory(settings.stateDirectory());
         data = settings.dataDirectory();
         InitdbTemplate.copyInto(settings);
@@ -57,7 +57,7 @@ class InitdbLeftoversTest {
                 new LinuxPostgresControl(
                         settings,
                         new PosixClock(),
-                        new ProbeBoard(),
+                        new ProbeResultHolder(),
                         () -> {},
                         () -> Scripts.NONE,
                         () -> false,

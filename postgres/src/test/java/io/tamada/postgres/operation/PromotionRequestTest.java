@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.fencing.Disarming;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
@@ -27,8 +27,8 @@ class PromotionRequestTest {
 
     @Test
     void aServerThatWasAskedMayBecomeAPrimaryAlsoUnderTheNextAgent() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode node = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance node = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             node.join(primary);
             assertThat(node.control.observe().mayBePrimary()).isFalse();
@@ -37,21 +37,21 @@ class PromotionRequestTest {
                             node.query(
                                     "SELECT pid FROM pg_stat_activity"
                                             + " WHERE backend_type = 'startup'"));
-            PosixKill.Sent _ = PosixKill.signal(startup, PosixKill.SIGSTOP);
+            PosixKill.SignalResult _ = PosixKill.signal(startup, PosixKill.SIGSTOP);
             node.begin(new PostgresCommand.Promote(new Timeline(2)));
             node.await(
                     p ->
-                            p.operation() instanceof Operation.Running running
+                            p.task() instanceof ServerTask.Running running
                                     && running.progress().equals("asked to leave recovery"));
 
-            try (TestNode next = node.successor(UnaryOperator.identity())) {
+            try (TestInstance next = node.successor(UnaryOperator.identity())) {
                 LocalPostgres seen = next.await(p -> p.status() != null);
-                assertThat(seen.operation()).isEqualTo(new Operation.None());
+                assertThat(seen.task()).isEqualTo(new ServerTask.None());
                 assertThat(seen.isStandby()).isTrue();
                 assertThat(seen.mayBePrimary()).isTrue();
                 assertThat(Disarming.isSafe(seen)).isFalse();
 
-                PosixKill.Sent _ = PosixKill.signal(startup, PosixKill.SIGCONT);
+                PosixKill.SignalResult _ = PosixKill.signal(startup, PosixKill.SIGCONT);
                 next.awaitStatus(status -> !status.inRecovery());
 
                 next.succeed(new PostgresCommand.Stop(StopMode.FAST));

@@ -20,23 +20,23 @@ class NewClientCheckTest {
             NewClientCheck door =
                     new NewClientCheck(() -> new Monotonic(System.nanoTime()), () -> address);
 
-            door.look();
-            assertThat(door.shutSince()).as("nobody wants to get in").isNull();
+            door.check();
+            assertThat(door.refusingSince()).as("nobody wants to get in").isNull();
 
             try (Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
                 assertThat(client.isConnected()).isTrue();
-                door.look();
-                Monotonic since = door.shutSince();
+                door.check();
+                Monotonic since = door.refusingSince();
                 assertThat(since).isNotNull();
 
-                door.look();
-                assertThat(door.shutSince()).as("the beginning counts").isEqualTo(since);
+                door.check();
+                assertThat(door.refusingSince()).as("the beginning counts").isEqualTo(since);
 
                 for (int waiting = 0; waiting < 3; waiting++) {
                     server.accept().close();
                 }
-                door.look();
-                assertThat(door.shutSince()).isNull();
+                door.check();
+                assertThat(door.refusingSince()).isNull();
             }
         }
     }

@@ -42,7 +42,7 @@ final class NoDescriptorsProbe {
         ending.join();
         seen.append("; orphan alive ").append(InstanceProcesses.isAlive(orphan));
         seen.append(", postmaster alive ").append(InstanceProcesses.isAlive(postmaster));
-        PosixKill.Sent _ = PosixKill.signal(postmaster, PosixKill.SIGKILL);
+        PosixKill.SignalResult _ = PosixKill.signal(postmaster, PosixKill.SIGKILL);
         seen.append(", ended ").append(exited.await(10, TimeUnit.SECONDS));
         System.out.println(seen);
     }
@@ -61,7 +61,7 @@ final class NoDescriptorsProbe {
                 throw new IllegalStateException("this kernel has no descriptors of processes");
             }
         }
-        PosixKill.Sent _ = PosixKill.signal(own, 0);
+        PosixKill.SignalResult _ = PosixKill.signal(own, 0);
         boolean _ = InstanceProcesses.isAlive(Integer.MAX_VALUE);
         long _ = InstanceProcesses.parent(postmaster);
         org.slf4j.LoggerFactory.getLogger(OrphanedProcesses.class)

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.core.wal.Lsn;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
-import io.tamada.postgres.server.Sessions.Kind;
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,7 +27,7 @@ class SourceSlotsTest {
 
     @Test
     void slotsAreReadOnEveryVersionAndARefusalIsNotTakenForAMissingSlot() throws Exception {
-        try (TestNode source = new TestNode(root, "node-a")) {
+        try (TestInstance source = new TestInstance(root, "node-a")) {
             source.bootstrap();
             source.query("SELECT pg_create_physical_replication_slot('unused')");
             Lsn reserved =
@@ -36,9 +36,10 @@ class SourceSlotsTest {
                                     "SELECT lsn FROM pg_create_physical_replication_slot('used', true)"));
             Sessions sessions = new Sessions(source.settings);
             SourceSlots slots = new SourceSlots(sessions, TIMEOUT);
-            Role role = source.settings.roles().replication();
+            DatabaseRole role = source.settings.roles().replication();
             var server = source.upstream();
-            try (Connection connection = sessions.remote(server, role, Kind.REPLICATION, TIMEOUT);
+            try (Connection connection =
+                            sessions.remote(server, role, SessionKind.REPLICATION, TIMEOUT);
                     Statement replication = connection.createStatement()) {
                 for (int major : List.of(14, connection.getMetaData().getDatabaseMajorVersion())) {
                     assertThat(slots.position(server, role, major, replication, "used"))

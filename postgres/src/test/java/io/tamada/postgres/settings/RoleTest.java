@@ -2,7 +2,7 @@ package io.tamada.postgres.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.postgres.settings.PostgresSettings.Role;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -11,8 +11,8 @@ class RoleTest {
 
     @Test
     void optionsThatAnOlderVersionDoesNotKnowAreLeftOutForIt() {
-        Role role =
-                new Role(
+        DatabaseRole role =
+                new DatabaseRole(
                         "rep",
                         "hush",
                         new TreeMap<>(

@@ -6,7 +6,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
 import io.tamada.core.wal.Lsn;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -21,17 +21,17 @@ class SlotCommandsTest {
 
     @TempDir Path root;
 
-    private static SlotState awaitSlot(TestNode node, String name) throws Exception {
+    private static SlotState awaitSlot(TestInstance node, String name) throws Exception {
         ServerStatus status = node.awaitStatus(s -> s.slot(name) != null);
         return Objects.requireNonNull(status.slot(name));
     }
 
     @Test
     void slotsOfBothTypesAreMadeDescribedAndDropped() throws Exception {
-        try (TestNode node = new TestNode(root, "node-a")) {
+        try (TestInstance node = new TestInstance(root, "node-a")) {
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("wal_level", "logical");
-            node.control.configure(TestNode.config(parameters));
+            node.control.configure(TestInstance.config(parameters));
             node.bootstrap();
             node.query("CREATE DATABASE \"my app\"");
             node.begin(new PostgresCommand.CreateSlot("backup"));
@@ -56,8 +56,8 @@ class SlotCommandsTest {
 
     @Test
     void aStandbysSlotIsMovedAlongButNeverBackAndNeverBeyondTheStandbyItself() throws Exception {
-        try (TestNode primary = new TestNode(root, "node-a");
-                TestNode standby = new TestNode(root, "node-b")) {
+        try (TestInstance primary = new TestInstance(root, "node-a");
+                TestInstance standby = new TestInstance(root, "node-b")) {
             primary.bootstrap();
             standby.join(primary);
             awaitActive(primary, "node_b");
@@ -83,7 +83,7 @@ class SlotCommandsTest {
     }
 
     /// Streaming begins a moment before the slot says so.
-    private static void awaitActive(TestNode node, String name) throws Exception {
+    private static void awaitActive(TestInstance node, String name) throws Exception {
         node.awaitStatus(
                 s -> {
                     SlotState slot = s.slot(name);

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SlotSettings.Logical;
 import io.tamada.core.postgres.LeaderSlots;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.SlotState;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-import io.tamada.postgres.TestNode;
+import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +33,11 @@ class SlotCopiesTest {
     private static ClusterConfig logical() {
         TreeMap<String, String> parameters = new TreeMap<>();
         parameters.put("wal_level", "logical");
-        ClusterConfig config = TestNode.config(parameters);
+        ClusterConfig config = TestInstance.config(parameters);
         return config.withSlots(config.slots().withFeedback(true));
     }
 
-    private static SlotState awaitSlot(TestNode node, String name) throws Exception {
+    private static SlotState awaitSlot(TestInstance node, String name) throws Exception {
         return Objects.requireNonNull(node.awaitStatus(s -> s.slot(name) != null).slot(name));
     }
 
@@ -47,13 +47,13 @@ class SlotCopiesTest {
         return confirmed != null && !confirmed.isBefore(position);
     }
 
-    private static PostgresCommand.CopySlots copyFrom(TestNode leader) {
+    private static PostgresCommand.CopySlots copyFrom(TestInstance leader) {
         TreeMap<String, Logical> slots = new TreeMap<>();
         slots.put("feed", FEED);
         return new PostgresCommand.CopySlots(leader.upstream(), leader.upstream(), slots);
     }
 
-    private static String changes(TestNode node) throws Exception {
+    private static String changes(TestInstance node) throws Exception {
         return node.query(
                 "SELECT coalesce(string_agg(data, '|'), '') FROM"
                         + " pg_logical_slot_get_changes('feed', NULL, NULL)"
@@ -62,8 +62,8 @@ class SlotCopiesTest {
 
     @Test
     void whatWasNotReadYetIsReadFromTheNextPrimary() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.control.configure(logical());
             b.control.configure(logical());
             a.bootstrap();
@@ -116,8 +116,8 @@ class SlotCopiesTest {
 
     @Test
     void theLeaderSaysWhatItsSlotsKeep() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.control.configure(logical());
             b.control.configure(logical());
             a.bootstrap();
@@ -126,11 +126,12 @@ class SlotCopiesTest {
             b.join(a);
 
             b.begin(new PostgresCommand.AskSlots(a.upstream()));
-            LeaderSlots said = b.await(p -> p.leaderSlots().leader() != null).leaderSlots();
-            assertThat(said.leader()).isEqualTo(a.upstream());
-            assertThat(said.readable()).isTrue();
-            assertThat(said.slots()).containsOnlyKeys("feed", "node_b");
-            assertThat(Objects.requireNonNull(said.slots().get("feed")).catalogXmin()).isNotNull();
+            LeaderSlots reported = b.await(p -> p.leaderSlots().leader() != null).leaderSlots();
+            assertThat(reported.leader()).isEqualTo(a.upstream());
+            assertThat(reported.readable()).isTrue();
+            assertThat(reported.slots()).containsOnlyKeys("feed", "node_b");
+            assertThat(Objects.requireNonNull(reported.slots().get("feed")).catalogXmin())
+                    .isNotNull();
             assertThat(b.query("SHOW hot_standby_feedback")).isEqualTo("on");
         }
     }
@@ -138,13 +139,13 @@ class SlotCopiesTest {
     /// Without this a copy would be in doubt for ever, and be dropped by each promotion.
     @Test
     void theLeaderSaysWhatItKeepsForAStandbyWithACopy() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.control.configure(logical());
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("wal_level", "logical");
             parameters.put("wal_receiver_status_interval", "1");
-            ClusterConfig quick = TestNode.config(parameters);
+            ClusterConfig quick = TestInstance.config(parameters);
             b.control.configure(quick.withSlots(quick.slots().withFeedback(true)));
             a.bootstrap();
             a.begin(new PostgresCommand.CreateLogicalSlot("feed", "postgres", "test_decoding"));
@@ -155,16 +156,16 @@ class SlotCopiesTest {
             a.awaitStatus(s -> s.slot("node_b") != null && s.slot("node_b").catalogXmin() != null);
 
             b.begin(new PostgresCommand.AskSlots(a.upstream()));
-            LeaderSlots said = b.await(p -> p.leaderSlots().leader() != null).leaderSlots();
-            assertThat(Objects.requireNonNull(said.slots().get("node_b")).catalogXmin())
+            LeaderSlots reported = b.await(p -> p.leaderSlots().leader() != null).leaderSlots();
+            assertThat(Objects.requireNonNull(reported.slots().get("node_b")).catalogXmin())
                     .isNotNull();
         }
     }
 
     @Test
     void aCopyThatKeepsTheServerFromStartingIsRemoved() throws Exception {
-        try (TestNode a = new TestNode(root, "node-a");
-                TestNode b = new TestNode(root, "node-b")) {
+        try (TestInstance a = new TestInstance(root, "node-a");
+                TestInstance b = new TestInstance(root, "node-b")) {
             a.control.configure(logical());
             a.bootstrap();
             a.begin(new PostgresCommand.CreateLogicalSlot("feed", "postgres", "test_decoding"));
@@ -178,7 +179,7 @@ class SlotCopiesTest {
             Files.write(state, torn);
             Path slots = b.settings.dataDirectory().resolve("pg_replslot");
 
-            assertThat(b.run(copyFrom(a))).isInstanceOf(Operation.Failed.class);
+            assertThat(b.run(copyFrom(a))).isInstanceOf(ServerTask.Failed.class);
             assertThat(Files.exists(slots.resolve("feed"))).isFalse();
             b.succeed(new PostgresCommand.StartAsStandby(a.upstream()));
             assertThat(b.control.observe().leaderSlots().spoiled()).containsExactly("feed");

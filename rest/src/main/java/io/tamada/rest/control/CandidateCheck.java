@@ -41,22 +41,22 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
             with --wait TIME (REST: "wait"), name another candidate, or proceed with \
             --allow-slot-loss (REST: "allow_slot_loss": true).""";
 
-    /// @param sentence the text that Patroni uses, which some of its clients compare as a whole.
+    /// @param message the text that Patroni uses, which some of its clients compare as a whole.
     /// @param reasons further lines; empty if the sentence says everything.
     /// @param hasOverride whether the reasons name an override, which every client has to be told.
-    record Refusal(String sentence, String reasons, boolean hasOverride) {
+    record CandidateRefusal(String message, String reasons, boolean hasOverride) {
 
-        Refusal(String sentence) {
-            this(sentence, "", false);
+        CandidateRefusal(String message) {
+            this(message, "", false);
         }
     }
 
     /// Null when somebody could take over, as far as can be told from here.
-    @Nullable Refusal refusal() {
+    @Nullable CandidateRefusal refusal() {
         LeaderKey leader = view.leader();
         String action = request.leader() == null ? "failover" : "switchover";
         if (request.leader() != null && (leader == null || !request.isLeader(leader.name()))) {
-            return new Refusal("leader name does not match");
+            return new CandidateRefusal("leader name does not match");
         }
         boolean listedOnly =
                 config().synchronous().mode() == SynchronousMode.ON && request.leader() != null;
@@ -71,36 +71,37 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         }
         if (request.candidate() != null) {
             if (asked.isEmpty()) {
-                return new Refusal("candidate does not exists");
+                return new CandidateRefusal("candidate does not exists");
             }
             if (listedOnly && !isListed(asked.getFirst())) {
-                return new Refusal(
+                return new CandidateRefusal(
                         "candidate name does not match with sync_standby",
                         synchronousHint(asked.getFirst().name()),
                         false);
             }
         } else if (asked.isEmpty()) {
-            return new Refusal(
+            return new CandidateRefusal(
                     action
                             + (listedOnly
                                     ? " is not possible: can not find sync_standby"
                                     : " is not possible: cluster does not have members except leader"));
         }
-        String sentence = action + " is not possible: no good candidates have been found";
+        String message = action + " is not possible: no good candidates have been found";
         String unfit = whyAllUnfit(asked);
         String failsafe =
                 request.leader() == null
                         ? failsafeNote(asked.getFirst().name(), unfit != null)
                         : null;
         if (failsafe != null) {
-            return new Refusal(sentence, unfit == null ? failsafe : unfit + "\n" + failsafe, true);
+            return new CandidateRefusal(
+                    message, unfit == null ? failsafe : unfit + "\n" + failsafe, true);
         }
-        return unfit == null ? null : new Refusal(sentence, unfit, false);
+        return unfit == null ? null : new CandidateRefusal(message, unfit, false);
     }
 
     private String synchronousHint(MemberName candidate) {
         List<String> eligible = view.sync() == null ? List.of() : view.sync().standbys();
-        return Reply.plain(
+        return CommandResponse.plain(
                 "In synchronous mode the candidate must be a synchronous standby (currently: %s). To make %s one, give it the highest sync_priority tag in its configuration file and run tamada reload."
                         .formatted(
                                 eligible.isEmpty() ? "none" : String.join(", ", eligible),
@@ -121,7 +122,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                 break;
             }
             Set<MemberName> unreachable = new HashSet<>();
-            for (PeerReport report : peers.ask(open, timeout)) {
+            for (PeerReport report : peers.query(open, timeout)) {
                 String why =
                         SwitchoverCheck.whyNot(
                                 request, config(), view.withFailover(request), position, report);
@@ -129,7 +130,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                     return null;
                 }
                 LOG.warn("Cannot take over: {} {}", report.name(), why);
-                reasons.put(report.name(), Reply.plain(report.name() + " " + why + "."));
+                reasons.put(report.name(), CommandResponse.plain(report.name() + " " + why + "."));
                 if (report instanceof PeerReport.Unreachable) {
                     unreachable.add(report.name());
                 }
@@ -147,7 +148,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         }
         LeaderKey leader = view.leader();
         if (leader != null) {
-            return Reply.plain(
+            return CommandResponse.plain(
                     ("%s still holds the leader lock. If it is running, it adds %s to the failsafe key"
                                     + " within loop_wait. If it is off, wait until the lock has expired, and"
                                     + " repeat the failover with --former-primary-is-off.")
@@ -155,12 +156,12 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         }
         MemberName running = runningPrimary();
         if (running != null) {
-            return Reply.plain(
+            return CommandResponse.plain(
                     "%s is not off: it answers and runs as a primary. Stop it before you promote %s."
                             .formatted(running, candidate));
         }
         return unfit && request.options().formerPrimaryOff() == null
-                ? Reply.plain(
+                ? CommandResponse.plain(
                         """
             A primary that has lost etcd keeps accepting writes as long as the members in the \
             failsafe key answer it, so promoting %s could cause a split brain. If you have made sure \
@@ -176,7 +177,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         view.failsafe()
                 .urls()
                 .forEach((name, url) -> named.add(Member.at(new MemberName(name), url)));
-        for (PeerReport report : peers.ask(named, PEER_TIMEOUTS.getFirst())) {
+        for (PeerReport report : peers.query(named, PEER_TIMEOUTS.getFirst())) {
             if (report instanceof PeerReport.Answered peer && peer.runsAsPrimary()) {
                 return peer.name();
             }
@@ -192,7 +193,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         }
         String why =
                 SlotReadiness.whyNotReady(leader, SwitchoverCheck.meant(request, config(), view));
-        return why == null ? null : Reply.plain(why) + SLOT_HINT;
+        return why == null ? null : CommandResponse.plain(why) + SLOT_HINT;
     }
 
     private ClusterConfig config() {

@@ -32,44 +32,45 @@ public final class CommandBody {
     }
 
     /// Runs the command if the body is a JSON object.
-    Reply withObject(Function<ObjectNode, Reply> command) {
+    CommandResponse withObject(Function<ObjectNode, CommandResponse> command) {
         if (text == null) {
-            return Reply.sentence(411, "a JSON object is expected");
+            return CommandResponse.ofMessage(411, "a JSON object is expected");
         }
-        return switch (Body.sent(text)) {
-            case Body.Sent.Parsed(ObjectNode body) -> command.apply(body);
-            case Body.Sent.Unusable(String why) -> Reply.sentence(400, why);
+        return switch (JsonBody.sent(text)) {
+            case JsonBody.ParseResult.Parsed(ObjectNode body) -> command.apply(body);
+            case JsonBody.ParseResult.Unusable(String why) -> CommandResponse.ofMessage(400, why);
         };
     }
 
     /// Runs the command if all fields are single values. If a list were ignored, a restart that was
     /// to be scheduled would happen immediately.
-    public Reply withScalars(Function<ObjectNode, Reply> command) {
+    public CommandResponse withScalars(Function<ObjectNode, CommandResponse> command) {
         return withObject(body -> runWithScalars(body, command));
     }
 
     /// Runs the command without the fields that it does not know, and warns about them.
-    Reply withFields(Set<String> known, Function<ObjectNode, Reply> command) {
+    CommandResponse withFields(Set<String> known, Function<ObjectNode, CommandResponse> command) {
         return withObject(
                 body -> {
                     UnknownFields unknown = UnknownFields.of(body, known);
                     String misspelling = unknown.misspelling();
                     if (misspelling != null) {
-                        return Reply.sentence(400, misspelling);
+                        return CommandResponse.ofMessage(400, misspelling);
                     }
-                    Reply reply = runWithScalars(body.retain(known), command);
+                    CommandResponse response = runWithScalars(body.retain(known), command);
                     if (!unknown.names().isEmpty()) {
                         LOG.warn("{}", unknown.warning());
-                        reply.headers().put("Warning", "299 - \"" + unknown.warning() + "\"");
+                        response.headers().put("Warning", "299 - \"" + unknown.warning() + "\"");
                     }
-                    return reply;
+                    return response;
                 });
     }
 
-    private static Reply runWithScalars(ObjectNode body, Function<ObjectNode, Reply> command) {
-        String nested = Body.nestedField(body);
+    private static CommandResponse runWithScalars(
+            ObjectNode body, Function<ObjectNode, CommandResponse> command) {
+        String nested = JsonBody.nestedField(body);
         return nested == null
                 ? command.apply(body)
-                : Reply.sentence(400, "'" + nested + "' has to be a single value");
+                : CommandResponse.ofMessage(400, "'" + nested + "' has to be a single value");
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface ConfigCheck {
 
     /// @return a sentence for each thing that the server, or this agent, could not work with.
-    List<String> mistakes(String json);
+    List<String> errors(String json);
 
     /// A sentence for each key that nobody knows and a change brings, which begins with the key's
     /// path and a colon.
@@ -21,11 +21,11 @@ public interface ConfigCheck {
     /// pause must be possible whatever a Patroni has let into the configuration.
     ///
     /// @param before the configuration that is in force; null when there is none.
-    default List<String> newMistakes(@Nullable String before, String after) {
-        List<String> mistakes = new ArrayList<>(mistakes(after));
-        if (before != null && !mistakes.isEmpty()) {
-            mistakes.removeAll(mistakes(before));
+    default List<String> newErrors(@Nullable String before, String after) {
+        List<String> errors = new ArrayList<>(errors(after));
+        if (before != null && !errors.isEmpty()) {
+            errors.removeAll(errors(before));
         }
-        return mistakes;
+        return errors;
     }
 }

@@ -27,7 +27,10 @@ final class ConfigController {
     ConfigController(ControlPorts ports) {
         this.configs =
                 new ConfigRequests(
-                        ports.store(), ports.check(), ports.snapshots(), new Waiting(ports.time()));
+                        ports.store(),
+                        ports.check(),
+                        ports.snapshots(),
+                        new ResultWaiter(ports.time()));
     }
 
     /// Changes settings of the dynamic configuration. A null value removes a setting.
@@ -64,11 +67,12 @@ final class ConfigController {
 
     /// An empty object would remove every setting. It usually comes from an empty shell variable.
     private static HttpResponse<byte[]> withSettings(
-            CommandBody body, Function<ObjectNode, Reply> command) {
+            CommandBody body, Function<ObjectNode, CommandResponse> command) {
         return body.withObject(
                         settings ->
                                 settings.isEmpty()
-                                        ? Reply.sentence(400, "the body has no settings in it")
+                                        ? CommandResponse.ofMessage(
+                                                400, "the body has no settings in it")
                                         : command.apply(settings))
                 .toResponse();
     }

@@ -31,7 +31,7 @@ public final class ConfigPatch {
                     .map(SettingDefinition::name)
                     .collect(Collectors.toUnmodifiableSet());
 
-    private static final int LONGEST_LIST = 2000;
+    private static final int MAX_LIST_LENGTH = 2000;
     private static final String STANDBY_CLUSTER = "standby_cluster";
     private static final String POSTGRESQL = "postgresql";
     private static final String PARAMETERS = "parameters";
@@ -58,7 +58,7 @@ public final class ConfigPatch {
                 target.set(name, slots);
                 changed = true;
             } else if (wanted instanceof ObjectNode inner) {
-                ObjectNode fresh = Body.empty();
+                ObjectNode fresh = JsonBody.empty();
                 apply(fresh, inner);
                 target.set(name, fresh);
                 changed = true;
@@ -106,7 +106,7 @@ public final class ConfigPatch {
         SortedSet<String> found = new TreeSet<>();
         name("", document, found);
         String all = String.join(", ", found);
-        return all.length() > LONGEST_LIST ? all.substring(0, LONGEST_LIST) + "…" : all;
+        return all.length() > MAX_LIST_LENGTH ? all.substring(0, MAX_LIST_LENGTH) + "…" : all;
     }
 
     private static void name(String path, JsonNode node, SortedSet<String> found) {

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
-import io.tamada.core.port.ControlStore.Sight;
+import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.rest.api.Caller;
@@ -24,87 +24,90 @@ import org.slf4j.LoggerFactory;
 final class ConfigRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRequests.class);
-    private static final Duration STORE_WITHIN = Duration.ofSeconds(5);
+    private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
 
     /// Thousands of lines of pg_hba. Every member reads the whole of it between two renewals of its
     /// lease, and with its history it has to fit into one request to etcd.
-    private static final int LARGEST = 500_000;
+    private static final int MAX_SIZE = 500_000;
 
     private static final int PATCH_OF_A_PAUSE = 1000;
-    private static final Duration SEEN_WITHIN = Duration.ofSeconds(1);
+    private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
     private final ControlStore store;
     private final ConfigCheck check;
-    private final SnapshotBoard snapshots;
-    private final Waiting waits;
+    private final SnapshotHolder snapshots;
+    private final ResultWaiter waits;
 
-    ConfigRequests(ControlStore store, ConfigCheck check, SnapshotBoard snapshots, Waiting waits) {
+    ConfigRequests(
+            ControlStore store, ConfigCheck check, SnapshotHolder snapshots, ResultWaiter waits) {
         this.store = store;
         this.check = check;
         this.snapshots = snapshots;
         this.waits = waits;
     }
 
-    Reply patch(ObjectNode patch, Caller caller) {
+    CommandResponse patch(ObjectNode patch, Caller caller) {
         Author author = caller.author();
-        if (!(store.read(STORE_WITHIN) instanceof Sight.Seen(_, StoredConfig stored))) {
-            return Reply.sentence(503, "the configuration cannot be read from the store");
+        if (!(store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored))) {
+            return CommandResponse.ofMessage(
+                    503, "the configuration cannot be read from the store");
         }
-        ObjectNode config = stored == null ? null : Body.parse(stored.json());
+        ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
         if (stored == null || config == null) {
-            return Reply.sentence(503, "there is no configuration in the store");
+            return CommandResponse.ofMessage(503, "there is no configuration in the store");
         }
         if (!ConfigPatch.apply(config, patch)) {
-            return Reply.json(200, Body.write(config));
+            return CommandResponse.json(200, JsonBody.write(config));
         }
-        Reply refused = whyRefused(stored.json(), config, caller);
+        CommandResponse refused = whyRefused(stored.json(), config, caller);
         if (refused != null) {
             return refused;
         }
-        Reply unusable = unusable(stored.json(), config);
+        CommandResponse unusable = unusable(stored.json(), config);
         if (unusable != null) {
             return unusable;
         }
-        String json = Body.write(config);
-        return switch (store.replaceConfig(json, stored.revision(), author, STORE_WITHIN)) {
-            case WriteOutcome.Done() -> {
+        String json = JsonBody.write(config);
+        return switch (store.replaceConfig(json, stored.revision(), author, DCS_TIMEOUT)) {
+            case WriteResult.Done() -> {
                 // Without what was set: rules of pg_hba and commands hold passwords.
                 LOG.info(
                         "the configuration was changed over the API by {}: {}",
                         author.by(),
                         ConfigPatch.pathsIn(patch));
                 awaitSeen(config);
-                yield Reply.json(200, json);
+                yield CommandResponse.json(200, json);
             }
-            case WriteOutcome.Refused(String reason) ->
-                    Reply.sentence(409, "the configuration was changed meanwhile: " + reason);
-            case WriteOutcome.Unknown(String reason) -> Reply.sentence(503, reason);
+            case WriteResult.Refused(String reason) ->
+                    CommandResponse.ofMessage(
+                            409, "the configuration was changed meanwhile: " + reason);
+            case WriteResult.Unknown(String reason) -> CommandResponse.ofMessage(503, reason);
         };
     }
 
-    Reply put(ObjectNode config, Caller caller) {
+    CommandResponse put(ObjectNode config, Caller caller) {
         Author author = caller.author();
         String before =
-                store.read(STORE_WITHIN) instanceof Sight.Seen(_, StoredConfig stored)
+                store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored)
                                 && stored != null
                         ? stored.json()
                         : null;
-        Reply refused = whyRefused(before, config, caller);
+        CommandResponse refused = whyRefused(before, config, caller);
         if (refused == null) {
             refused = unusable(null, config);
         }
         if (refused != null) {
             return refused;
         }
-        String json = Body.write(config);
-        return switch (store.putConfig(json, author, STORE_WITHIN)) {
-            case WriteOutcome.Done() -> {
+        String json = JsonBody.write(config);
+        return switch (store.putConfig(json, author, DCS_TIMEOUT)) {
+            case WriteResult.Done() -> {
                 LOG.info("the configuration was replaced over the API by {}", author.by());
                 awaitSeen(config);
-                yield Reply.json(200, json);
+                yield CommandResponse.json(200, json);
             }
-            case WriteOutcome.Refused(String reason) -> Reply.sentence(502, reason);
-            case WriteOutcome.Unknown(String reason) -> Reply.sentence(502, reason);
+            case WriteResult.Refused(String reason) -> CommandResponse.ofMessage(502, reason);
+            case WriteResult.Unknown(String reason) -> CommandResponse.ofMessage(502, reason);
         };
     }
 
@@ -126,9 +129,9 @@ final class ConfigRequests {
 
     /// Until this node knows it too: who asks next is to see what has been written.
     private void awaitSeen(ObjectNode config) {
-        Waiting.Deadline patience = waits.until(SEEN_WITHIN);
+        ResultWaiter.Deadline timeout = waits.until(VISIBILITY_TIMEOUT);
         while (!isSeen(config)) {
-            if (!patience.pause()) {
+            if (!timeout.pause()) {
                 return;
             }
         }
@@ -139,29 +142,30 @@ final class ConfigRequests {
         ClusterView view = now == null ? null : now.view();
         return view != null
                 && view.config() != null
-                && config.equals(Body.parse(view.config().json()));
+                && config.equals(JsonBody.parse(view.config().json()));
     }
 
     /// A change of a protected setting needs a password or a client certificate.
-    private @Nullable Reply whyRefused(@Nullable String before, ObjectNode after, Caller caller) {
+    private @Nullable CommandResponse whyRefused(
+            @Nullable String before, ObjectNode after, Caller caller) {
         SortedSet<String> commands =
-                ConfigPatch.changedCommands(before == null ? null : Body.parse(before), after);
+                ConfigPatch.changedCommands(before == null ? null : JsonBody.parse(before), after);
         if (commands.isEmpty() || caller.authenticated()) {
             return null;
         }
         // A mistyped key of `postgresql` looks like a way to make replicas that somebody may name.
         List<String> mistyped =
-                check.newUnknownKeys(before, Body.write(after)).stream()
-                        .filter(sentence -> commands.contains(sentence.split(":", 2)[0]))
+                check.newUnknownKeys(before, JsonBody.write(after)).stream()
+                        .filter(message -> commands.contains(message.split(":", 2)[0]))
                         .toList();
         if (mistyped.size() == commands.size()) {
-            return Reply.sentence(422, String.join("; ", mistyped));
+            return CommandResponse.ofMessage(422, String.join("; ", mistyped));
         }
         String reason =
                 commands.stream().allMatch(key -> key.startsWith(SettingsSchema.OWN_PREFIX))
                         ? " is protected, because it runs code or determines where data goes"
                         : " would run a command on every node, or let somebody in who can";
-        return Reply.sentence(
+        return CommandResponse.ofMessage(
                 403,
                 String.join(", ", commands)
                         + reason
@@ -173,21 +177,21 @@ final class ConfigRequests {
     }
 
     /// @param before what is stored, where the new one is a change of it.
-    private @Nullable Reply unusable(@Nullable String before, ObjectNode config) {
+    private @Nullable CommandResponse unusable(@Nullable String before, ObjectNode config) {
         String tooOld = whyNoQuorum(config);
         if (tooOld != null) {
-            return Reply.sentence(422, tooOld);
+            return CommandResponse.ofMessage(422, tooOld);
         }
-        String json = Body.write(config);
+        String json = JsonBody.write(config);
         int bytes = bytes(json);
         // One that is too large already may be paused, and made smaller.
-        if (bytes > LARGEST && (before == null || bytes > bytes(before) + PATCH_OF_A_PAUSE)) {
-            return Reply.sentence(
+        if (bytes > MAX_SIZE && (before == null || bytes > bytes(before) + PATCH_OF_A_PAUSE)) {
+            return CommandResponse.ofMessage(
                     413,
                     "the configuration would have %d bytes, at most %d are kept"
-                            .formatted(bytes, LARGEST));
+                            .formatted(bytes, MAX_SIZE));
         }
-        List<String> mistakes = check.newMistakes(before, json);
-        return mistakes.isEmpty() ? null : Reply.sentence(422, String.join("; ", mistakes));
+        List<String> errors = check.newErrors(before, json);
+        return errors.isEmpty() ? null : CommandResponse.ofMessage(422, String.join("; ", errors));
     }
 }

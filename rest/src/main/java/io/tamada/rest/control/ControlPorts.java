@@ -1,12 +1,12 @@
 package io.tamada.rest.control;
 
 import io.tamada.core.cluster.ConfigChange.Author;
-import io.tamada.core.loop.SnapshotBoard;
-import io.tamada.core.order.OrderBoard;
+import io.tamada.core.loop.SnapshotHolder;
+import io.tamada.core.order.ServerRequestSlot;
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.port.TimeSource;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,17 +18,17 @@ import java.util.function.Supplier;
 /// @param onCommand records who has sent a command. Changes of the configuration have their own
 ///     history.
 public record ControlPorts(
-        Supplier<RestSettings> settings,
-        SnapshotBoard snapshots,
+        Supplier<RestServerSettings> settings,
+        SnapshotHolder snapshots,
         ControlStore store,
         PeerProbe peers,
-        OrderBoard orders,
+        ServerRequestSlot serverRequests,
         ConfigCheck check,
-        StartCheck startCheck,
+        TrialStartCheck startCheck,
         TimeSource time,
         Runnable wake,
         Runnable reload,
         RestartSchedule restarts,
-        PageRequests page,
+        DashboardRequests page,
         PlannedStopReport stopReport,
         Consumer<Author> onCommand) {}

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @RequiresAccess(AccessLevel.DASHBOARD)
 final class DashboardCommandController {
 
-    private final PageRequests page;
+    private final DashboardRequests page;
 
     DashboardCommandController(ControlPorts ports) {
         this.page = ports.page();
@@ -32,7 +32,7 @@ final class DashboardCommandController {
             description = "The access rule has accepted them.",
             content = @Content(schema = @Schema(type = "object")))
     HttpResponse<byte[]> login() {
-        return Reply.json(200, "{}").toResponse();
+        return CommandResponse.json(200, "{}").toResponse();
     }
 
     /// Shows this member's latest log lines and its longest and heaviest queries.
@@ -47,7 +47,7 @@ final class DashboardCommandController {
                                             implementation =
                                                     CommandSchemas.InspectionReport.class)))
     HttpResponse<byte[]> inspect() {
-        return Reply.json(200, page.inspection().get()).toResponse();
+        return CommandResponse.json(200, page.inspection().get()).toResponse();
     }
 
     /// Sends a command to another member for the dashboard.

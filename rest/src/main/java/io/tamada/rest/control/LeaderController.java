@@ -29,12 +29,12 @@ final class LeaderController {
         this.ports = ports;
         this.leaders =
                 new LeaderRequests(
-                        new LeaderRequests.Ports(
+                        new LeaderRequests.LeaderRequestPorts(
                                 ports.store(),
                                 ports.peers(),
                                 ports.stopReport(),
                                 ports.snapshots(),
-                                new Waiting(ports.time())));
+                                new ResultWaiter(ports.time())));
         this.startWarning =
                 new LeaderStartWarning(
                         ports.snapshots(), ports.startCheck(), ports.page().members());
@@ -61,7 +61,7 @@ final class LeaderController {
                         caller,
                         () ->
                                 change(
-                                        LeaderRequests.Action.SWITCHOVER,
+                                        LeaderRequests.LeaderAction.SWITCHOVER,
                                         caller,
                                         CommandBody.required(request, body)))
                 .toResponse();
@@ -91,11 +91,15 @@ final class LeaderController {
     HttpResponse<byte[]> failover(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());
-        return change(LeaderRequests.Action.FAILOVER, caller, CommandBody.required(request, body))
+        return change(
+                        LeaderRequests.LeaderAction.FAILOVER,
+                        caller,
+                        CommandBody.required(request, body))
                 .toResponse();
     }
 
-    private Reply change(LeaderRequests.Action action, Caller caller, CommandBody body) {
+    private CommandResponse change(
+            LeaderRequests.LeaderAction action, Caller caller, CommandBody body) {
         return body.withFields(
                 LeaderRequests.FIELDS,
                 fields -> leaders.post(action, fields, Instant.now(), caller.operator() != null));

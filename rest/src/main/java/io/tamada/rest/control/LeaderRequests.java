@@ -8,14 +8,14 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.failover.FailsafeRaceRule;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
-import io.tamada.core.port.ControlStore.Sight;
+import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.platform.runtime.IsoTimestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -32,24 +32,24 @@ final class LeaderRequests {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRequests.class);
 
     private static final String SCHEDULED_AT = "scheduled_at";
-    private static final Duration STORE_WITHIN = Duration.ofSeconds(5);
+    private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
 
     /// How long the caller waits at least for what comes of a request, as in Patroni.
-    private static final Duration RESULT_WITHIN = Duration.ofSeconds(20);
+    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(20);
 
     /// @param waits stands still for a moment between two looks at the store.
-    record Ports(
+    record LeaderRequestPorts(
             ControlStore store,
             PeerProbe peers,
             PlannedStopReport stopReport,
-            SnapshotBoard snapshots,
-            Waiting waits) {}
+            SnapshotHolder snapshots,
+            ResultWaiter waits) {}
 
-    enum Action {
+    enum LeaderAction {
         SWITCHOVER,
         FAILOVER;
 
-        String word() {
+        String label() {
             return name().toLowerCase(Locale.ROOT);
         }
 
@@ -63,12 +63,12 @@ final class LeaderRequests {
         }
     }
 
-    private record Wanted(
-            Action action,
+    private record RequestedChange(
+            LeaderAction action,
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String scheduledAt,
-            FailoverRequest.Options options,
+            FailoverRequest.FailoverOptions options,
             boolean explain) {
 
         FailoverRequest request() {
@@ -76,9 +76,9 @@ final class LeaderRequests {
         }
     }
 
-    private final Ports ports;
+    private final LeaderRequestPorts ports;
 
-    LeaderRequests(Ports ports) {
+    LeaderRequests(LeaderRequestPorts ports) {
         this.ports = ports;
     }
 
@@ -103,64 +103,67 @@ final class LeaderRequests {
 
     /// @param explain whether reasons are appended to Patroni's sentences. Patroni's clients get
     ///     the sentence alone, because some of them compare the whole body.
-    Reply post(Action asked, ObjectNode body, Instant now, boolean explain) {
+    CommandResponse post(LeaderAction asked, ObjectNode body, Instant now, boolean explain) {
         String unclear = whyNotUnderstood(body);
         if (unclear != null) {
-            return Reply.sentence(400, unclear);
+            return CommandResponse.ofMessage(400, unclear);
         }
         String invalid = whyOptionsInvalid(asked, body);
         if (invalid != null) {
-            return Reply.sentence(400, invalid);
+            return CommandResponse.ofMessage(400, invalid);
         }
-        String leader = Body.text(body, "leader");
-        String candidate = Body.text(body, "candidate");
+        String leader = JsonBody.text(body, "leader");
+        String candidate = JsonBody.text(body, "candidate");
         if (candidate == null) {
-            candidate = Body.text(body, "member");
+            candidate = JsonBody.text(body, "member");
         }
-        String at = Body.text(body, SCHEDULED_AT);
+        String at = JsonBody.text(body, SCHEDULED_AT);
         LOG.info(
                 "received {} request with leader={} candidate={} scheduled_at={}",
-                asked.word(),
+                asked.label(),
                 leader,
                 candidate,
                 at);
-        if (!(ports.store().read(STORE_WITHIN) instanceof Sight.Seen(ClusterView view, _))) {
-            return Reply.sentence(503, "the cluster cannot be read from the store");
+        if (!(ports.store().read(DCS_TIMEOUT)
+                instanceof ClusterReadResult.Seen(ClusterView view, _))) {
+            return CommandResponse.ofMessage(503, "the cluster cannot be read from the store");
         }
         ClusterConfig config = view.config() == null ? ClusterConfig.DEFAULTS : view.config();
-        Reply refused = whyRefused(asked, leader, candidate, at, config.pause());
+        CommandResponse refused = whyRefused(asked, leader, candidate, at, config.pause());
         if (refused != null) {
             return refused;
         }
         String scheduled = null;
         if (at != null) {
-            switch (Schedule.parse(at, asked.word(), now)) {
-                case Schedule.Refused(Reply reply) -> {
-                    return reply;
+            switch (Schedule.parse(at, asked.label(), now)) {
+                case Schedule.Refused(CommandResponse response) -> {
+                    return response;
                 }
-                case Schedule.At(OffsetDateTime time) -> scheduled = WrittenMoment.of(time);
+                case Schedule.At(OffsetDateTime time) -> scheduled = IsoTimestamp.of(time);
             }
         }
-        Action action = asked;
-        if (asked == Action.FAILOVER && leader != null) {
+        LeaderAction action = asked;
+        if (asked == LeaderAction.FAILOVER && leader != null) {
             LOG.warn(
                     "received failover request with leader specified - performing switchover instead");
-            action = Action.SWITCHOVER;
+            action = LeaderAction.SWITCHOVER;
         }
-        FailoverRequest.Options options =
-                new FailoverRequest.Options(
+        FailoverRequest.FailoverOptions options =
+                new FailoverRequest.FailoverOptions(
                         RequestOptions.stop(body),
-                        Body.truth(body, RequestOptions.ALLOW_SLOT_LOSS),
+                        JsonBody.booleanValue(body, RequestOptions.ALLOW_SLOT_LOSS),
                         view.leader() == null
-                                        && Body.truth(body, RequestOptions.FORMER_PRIMARY_IS_OFF)
+                                        && JsonBody.booleanValue(
+                                                body, RequestOptions.FORMER_PRIMARY_IS_OFF)
                                 ? FailsafeRaceRule.newestTimeline(view)
                                 : null);
-        Wanted wanted = new Wanted(action, leader, candidate, scheduled, options, explain);
+        RequestedChange wanted =
+                new RequestedChange(action, leader, candidate, scheduled, options, explain);
         if (scheduled == null) {
-            CandidateCheck.Refusal refusal =
+            CandidateCheck.CandidateRefusal refusal =
                     new CandidateCheck(ports.peers(), wanted.request(), view).refusal();
             if (refusal != null) {
-                return Reply.sentence(412, text(refusal, wanted));
+                return CommandResponse.ofMessage(412, text(refusal, wanted));
             }
         }
         if (options.formerPrimaryOff() != null) {
@@ -171,35 +174,35 @@ final class LeaderRequests {
         return write(wanted, view, config);
     }
 
-    private static @Nullable String whyOptionsInvalid(Action asked, ObjectNode body) {
+    private static @Nullable String whyOptionsInvalid(LeaderAction asked, ObjectNode body) {
         String invalid = RequestOptions.whyInvalid(body);
         if (invalid != null) {
             return invalid;
         }
-        if (asked == Action.FAILOVER && Body.text(body, "leader") == null) {
+        if (asked == LeaderAction.FAILOVER && JsonBody.text(body, "leader") == null) {
             return RequestOptions.stop(body).waitTime().isPositive()
                     ? RequestOptions.WAIT
                             + " applies to a switchover only; a failover does not wait"
                     : null;
         }
-        return Body.truth(body, RequestOptions.FORMER_PRIMARY_IS_OFF)
+        return JsonBody.booleanValue(body, RequestOptions.FORMER_PRIMARY_IS_OFF)
                 ? RequestOptions.FORMER_PRIMARY_IS_OFF
                         + " applies only to a failover that names no leader"
                 : null;
     }
 
-    private static @Nullable Reply whyRefused(
-            Action asked,
+    private static @Nullable CommandResponse whyRefused(
+            LeaderAction asked,
             @Nullable String leader,
             @Nullable String candidate,
             @Nullable String at,
             boolean paused) {
         String why = null;
-        if (asked == Action.FAILOVER && candidate == null) {
+        if (asked == LeaderAction.FAILOVER && candidate == null) {
             why = "Failover could be performed only to a specific candidate";
-        } else if (asked == Action.SWITCHOVER && leader == null) {
+        } else if (asked == LeaderAction.SWITCHOVER && leader == null) {
             why = "Switchover could be performed only from a specific leader";
-        } else if (at != null && asked == Action.FAILOVER) {
+        } else if (at != null && asked == LeaderAction.FAILOVER) {
             why = "Failover can't be scheduled";
         } else if (at != null && paused) {
             why = "Can't schedule switchover in the paused state";
@@ -208,74 +211,76 @@ final class LeaderRequests {
         } else if (leader != null && leader.equals(candidate)) {
             why = "Switchover target and source are the same";
         }
-        return why == null ? null : Reply.sentence(400, why);
+        return why == null ? null : CommandResponse.ofMessage(400, why);
     }
 
-    private Reply write(Wanted wanted, ClusterView view, ClusterConfig config) {
+    private CommandResponse write(RequestedChange wanted, ClusterView view, ClusterConfig config) {
         long sentNanos = System.nanoTime();
-        WriteOutcome outcome =
+        WriteResult result =
                 ports.store()
                         .request(
                                 wanted.leader(),
                                 wanted.candidate(),
                                 wanted.scheduledAt(),
                                 wanted.options(),
-                                STORE_WITHIN);
-        if (!(outcome instanceof WriteOutcome.Done)) {
-            return Reply.sentence(503, "failed to write failover key into DCS");
+                                DCS_TIMEOUT);
+        if (!(result instanceof WriteResult.Done)) {
+            return CommandResponse.ofMessage(503, "failed to write failover key into DCS");
         }
         if (wanted.scheduledAt() != null) {
-            return Reply.sentence(202, wanted.action().title() + " scheduled");
+            return CommandResponse.ofMessage(202, wanted.action().title() + " scheduled");
         }
-        Reply reply = result(wanted, view, config);
+        CommandResponse response = result(wanted, view, config);
         Member stopped = view.leaderMember();
-        return stopped == null || wanted.action() == Action.FAILOVER
-                ? reply
-                : reply.followedBy(
+        return stopped == null || wanted.action() == LeaderAction.FAILOVER
+                ? response
+                : response.followedBy(
                         ports.stopReport()
                                 .describe(
                                         stopped, Duration.ofNanos(System.nanoTime() - sentNanos)));
     }
 
     /// Looks at the store until another member leads or the request is gone.
-    private Reply result(Wanted wanted, ClusterView before, ClusterConfig config) {
+    private CommandResponse result(
+            RequestedChange wanted, ClusterView before, ClusterConfig config) {
         Duration twoCycles = config.loopWait().multipliedBy(2);
         Duration timeout =
-                (twoCycles.compareTo(RESULT_WITHIN) > 0 ? twoCycles : RESULT_WITHIN)
+                (twoCycles.compareTo(RESULT_TIMEOUT) > 0 ? twoCycles : RESULT_TIMEOUT)
                         .plus(wanted.options().stop().waitTime());
         Member former = before.leaderMember();
-        Waiting.Deadline deadline =
+        ResultWaiter.Deadline deadline =
                 ports.waits()
                         .until(
                                 former == null || former.usableSlots() == null
                                         ? timeout
                                         : timeout.plus(SlotReadiness.TIMEOUT));
         while (deadline.pause()) {
-            if (!(ports.store().read(STORE_WITHIN) instanceof Sight.Seen(ClusterView view, _))) {
+            if (!(ports.store().read(DCS_TIMEOUT)
+                    instanceof ClusterReadResult.Seen(ClusterView view, _))) {
                 continue;
             }
             LeaderKey leader = view.leader();
             if (leader != null
                     && (before.leader() == null || !leader.name().equals(before.leader().name()))) {
-                return Reply.sentence(200, success(wanted, leader.name().value()));
+                return CommandResponse.ofMessage(200, success(wanted, leader.name().value()));
             }
             if (view.failover() == null && leader != null) {
-                return Reply.sentence(
+                return CommandResponse.ofMessage(
                         503, wanted.action().title() + " failed" + whyFailed(wanted, view));
             }
         }
-        return Reply.sentence(
+        return CommandResponse.ofMessage(
                 503, wanted.action().title() + " status unknown" + whyPending(wanted));
     }
 
     /// The leader has removed the request. The checks are repeated to find its reason.
-    private String whyFailed(Wanted wanted, ClusterView view) {
+    private String whyFailed(RequestedChange wanted, ClusterView view) {
         CandidateCheck check = new CandidateCheck(ports.peers(), wanted.request(), view);
         String slots = check.slotRefusal();
         if (slots != null) {
             return "\n" + slots;
         }
-        CandidateCheck.Refusal refusal = wanted.explain() ? check.refusal() : null;
+        CandidateCheck.CandidateRefusal refusal = wanted.explain() ? check.refusal() : null;
         if (refusal != null) {
             return "\n" + text(refusal, wanted);
         }
@@ -287,7 +292,7 @@ final class LeaderRequests {
     }
 
     /// Only the candidate itself knows why it has not taken the free leader lock.
-    private String whyPending(Wanted wanted) {
+    private String whyPending(RequestedChange wanted) {
         if (!wanted.explain()) {
             return "";
         }
@@ -298,19 +303,19 @@ final class LeaderRequests {
                         && now.whyNot() != null
                         && wanted.request().isCandidate(self.name())
                 ? "\n"
-                        + Reply.plain(
+                        + CommandResponse.plain(
                                 "The request is still pending. %s has not taken over: %s."
                                         .formatted(self.name(), now.whyNot()))
                 : "\nThe request is still pending. `tamada why` shows what the members are waiting for.";
     }
 
-    private static String text(CandidateCheck.Refusal refusal, Wanted wanted) {
+    private static String text(CandidateCheck.CandidateRefusal refusal, RequestedChange wanted) {
         return !refusal.reasons().isEmpty() && (wanted.explain() || refusal.hasOverride())
-                ? refusal.sentence() + "\n" + refusal.reasons()
-                : refusal.sentence();
+                ? refusal.message() + "\n" + refusal.reasons()
+                : refusal.message();
     }
 
-    private static String success(Wanted wanted, String leader) {
+    private static String success(RequestedChange wanted, String leader) {
         String verb = wanted.action().verb();
         return wanted.candidate() == null || wanted.candidate().equals(leader)
                 ? "Successfully %sed over to \"%s\"".formatted(verb, leader)
@@ -323,18 +328,20 @@ final class LeaderRequests {
     }
 
     /// Cancels a switchover that is scheduled or waiting.
-    Reply delete() {
-        if (!(ports.store().read(STORE_WITHIN) instanceof Sight.Seen(ClusterView view, _))) {
-            return Reply.sentence(503, "the cluster cannot be read from the store");
+    CommandResponse delete() {
+        if (!(ports.store().read(DCS_TIMEOUT)
+                instanceof ClusterReadResult.Seen(ClusterView view, _))) {
+            return CommandResponse.ofMessage(503, "the cluster cannot be read from the store");
         }
         FailoverRequest request = view.failover();
         if (request == null || !request.isCancellable()) {
-            return Reply.sentence(404, "no switchover is scheduled");
+            return CommandResponse.ofMessage(404, "no switchover is scheduled");
         }
-        return switch (ports.store().clearRequest(request.revision(), STORE_WITHIN)) {
-            case WriteOutcome.Done() -> Reply.sentence(200, "scheduled switchover deleted");
-            case WriteOutcome.Refused(String reason) -> Reply.sentence(409, reason);
-            case WriteOutcome.Unknown(String reason) -> Reply.sentence(503, reason);
+        return switch (ports.store().clearRequest(request.revision(), DCS_TIMEOUT)) {
+            case WriteResult.Done() ->
+                    CommandResponse.ofMessage(200, "scheduled switchover deleted");
+            case WriteResult.Refused(String reason) -> CommandResponse.ofMessage(409, reason);
+            case WriteResult.Unknown(String reason) -> CommandResponse.ofMessage(503, reason);
         };
     }
 }

@@ -17,7 +17,7 @@ public final class PausePatch {
 
     /// @param config the configuration in force.
     public static ObjectNode begin(ObjectNode config, PauseNote note) {
-        ObjectNode patch = Body.empty();
+        ObjectNode patch = JsonBody.empty();
         patch.put("pause", true);
         boolean worded = note.reason() != null || note.until() != null;
         if (worded || hasNote(config)) {
@@ -30,7 +30,7 @@ public final class PausePatch {
 
     /// Takes the word with it that was left about the pause.
     public static ObjectNode end(ObjectNode config) {
-        ObjectNode patch = Body.empty();
+        ObjectNode patch = JsonBody.empty();
         patch.putNull("pause");
         if (hasNote(config)) {
             List<String> left = new ArrayList<>();

@@ -9,5 +9,5 @@ public interface PlannedStopReport {
 
     /// Waits until the clients of the stopped member have resumed, and returns lines to append to
     /// the response. The result is empty if no clients were paused within this time.
-    String describe(Member stopped, Duration within);
+    String describe(Member stopped, Duration timeout);
 }

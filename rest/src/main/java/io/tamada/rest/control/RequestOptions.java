@@ -22,8 +22,8 @@ public final class RequestOptions {
     static @Nullable String whyInvalid(ObjectNode body) {
         for (String field : List.of(ABORT_TRANSACTIONS, ALLOW_SLOT_LOSS, FORMER_PRIMARY_IS_OFF)) {
             JsonNode value = body.path(field);
-            if (body.hasNonNull(field) && Body.truth(value) == null) {
-                return Body.noTruth(field, value);
+            if (body.hasNonNull(field) && JsonBody.booleanValue(value) == null) {
+                return JsonBody.notBoolean(field, value);
             }
         }
         Duration wait = waitTime(body);
@@ -31,7 +31,7 @@ public final class RequestOptions {
                 ? "%s is %s, expected a time of at most %d minutes, such as 60 or \"5min\""
                         .formatted(
                                 WAIT,
-                                Reply.plain(Body.write(body.path(WAIT))),
+                                CommandResponse.plain(JsonBody.write(body.path(WAIT))),
                                 StopOptions.MAX_WAIT.toMinutes())
                 : null;
     }
@@ -40,7 +40,8 @@ public final class RequestOptions {
     static StopOptions stop(ObjectNode body) {
         Duration wait = waitTime(body);
         return new StopOptions(
-                wait == null ? Duration.ZERO : wait, Body.truth(body, ABORT_TRANSACTIONS));
+                wait == null ? Duration.ZERO : wait,
+                JsonBody.booleanValue(body, ABORT_TRANSACTIONS));
     }
 
     private static @Nullable Duration waitTime(ObjectNode body) {

@@ -1,6 +1,6 @@
 package io.tamada.rest.control;
 
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -32,7 +32,7 @@ public record RequestOrigin(
     /// Why the request must be refused; null if it may proceed to authentication.
     ///
     /// @param memberUrls the API URLs of the members.
-    @Nullable String refusal(RestSettings settings, Collection<String> memberUrls) {
+    @Nullable String refusal(RestServerSettings settings, Collection<String> memberUrls) {
         if (isAllowedBy(settings)) {
             return null;
         }
@@ -50,7 +50,7 @@ public record RequestOrigin(
     }
 
     /// The wildcard `*` does not count: it is commonly set to let any page read the status.
-    private boolean isAllowedBy(RestSettings settings) {
+    private boolean isAllowedBy(RestServerSettings settings) {
         return origin != null
                 && !origin.equals("null")
                 && settings.extraHeaders().entrySet().stream()

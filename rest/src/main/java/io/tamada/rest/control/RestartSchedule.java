@@ -1,7 +1,7 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.platform.runtime.IsoTimestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -21,9 +21,9 @@ public final class RestartSchedule implements AutoCloseable {
     /// @param conditions as they were asked for.
     /// @param postmasterStart the run of the server that is meant; another one was restarted
     ///     already.
-    record Entry(OffsetDateTime at, ObjectNode conditions, String postmasterStart) {}
+    record PlannedRestart(OffsetDateTime at, ObjectNode conditions, String postmasterStart) {}
 
-    private final AtomicReference<@Nullable Entry> next = new AtomicReference<>();
+    private final AtomicReference<@Nullable PlannedRestart> next = new AtomicReference<>();
     private final Runnable changed;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(
@@ -36,7 +36,7 @@ public final class RestartSchedule implements AutoCloseable {
 
     /// @param due called when the time has come and nobody has taken the entry back.
     /// @return false when another restart is scheduled.
-    boolean place(Entry entry, Runnable due) {
+    boolean place(PlannedRestart entry, Runnable due) {
         if (!next.compareAndSet(null, entry)) {
             return false;
         }
@@ -45,12 +45,12 @@ public final class RestartSchedule implements AutoCloseable {
         return true;
     }
 
-    private void arm(Entry entry, Runnable due) {
+    private void arm(PlannedRestart entry, Runnable due) {
         long millis = Duration.between(Instant.now(), entry.at().toInstant()).toMillis();
         var _ = timer.schedule(() -> fire(entry, due), Math.max(0, millis), TimeUnit.MILLISECONDS);
     }
 
-    private void fire(Entry entry, Runnable due) {
+    private void fire(PlannedRestart entry, Runnable due) {
         if (!entry.equals(next.get())) {
             return;
         }
@@ -77,14 +77,14 @@ public final class RestartSchedule implements AutoCloseable {
 
     /// The schedule as it is published, in Patroni's form; null when nothing is scheduled.
     public @Nullable String json() {
-        Entry entry = next.get();
+        PlannedRestart entry = next.get();
         if (entry == null) {
             return null;
         }
         ObjectNode json = entry.conditions().deepCopy();
-        json.put("schedule", WrittenMoment.of(entry.at()));
+        json.put("schedule", IsoTimestamp.of(entry.at()));
         json.put("postmaster_start_time", entry.postmasterStart());
-        return Body.write(json);
+        return JsonBody.write(json);
     }
 
     @Override

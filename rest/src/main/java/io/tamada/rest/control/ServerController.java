@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class ServerController {
 
     private final ControlPorts ports;
-    private final ServerRequests servers;
+    private final ServerRequestApi servers;
 
     ServerController(ControlPorts ports) {
         this.ports = ports;
         this.servers =
-                new ServerRequests(
+                new ServerRequestApi(
                         ports.snapshots(),
-                        ports.orders(),
+                        ports.serverRequests(),
                         ports.time(),
-                        new Waiting(ports.time()),
+                        new ResultWaiter(ports.time()),
                         ports.wake(),
                         ports.restarts(),
                         ports.stopReport(),
@@ -72,7 +72,7 @@ final class ServerController {
     HttpResponse<byte[]> reinitialize(Caller caller, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());
         return CommandBody.optional(body)
-                .withFields(ServerRequests.REINITIALIZE_FIELDS, servers::reinitialize)
+                .withFields(ServerRequestApi.REINITIALIZE_FIELDS, servers::reinitialize)
                 .toResponse();
     }
 
@@ -82,16 +82,22 @@ final class ServerController {
     HttpResponse<byte[]> reload(Caller caller) {
         ports.onCommand().accept(caller.author());
         ports.reload().run();
-        return Reply.sentence(202, "reload scheduled").toResponse();
+        return CommandResponse.ofMessage(202, "reload scheduled").toResponse();
     }
 
     /// Checks whether PostgreSQL would start again with its current configuration.
-    @Post(StartCheck.PATH)
+    @Post(TrialStartCheck.PATH)
     @ApiResponse(
             responseCode = "200",
             description = "The result of the check.",
-            content = @Content(schema = @Schema(implementation = StartCheck.Result.class)))
+            content =
+                    @Content(
+                            schema =
+                                    @Schema(
+                                            implementation =
+                                                    TrialStartCheck.TrialStartResult.class)))
     HttpResponse<byte[]> checkStart() {
-        return Reply.json(200, ports.startCheck().run(StartCheck.TIMEOUT).json()).toResponse();
+        return CommandResponse.json(200, ports.startCheck().run(TrialStartCheck.TIMEOUT).json())
+                .toResponse();
     }
 }

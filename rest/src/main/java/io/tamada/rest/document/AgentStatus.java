@@ -9,7 +9,7 @@ import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.decision.Decision;
 import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
 import io.tamada.rest.health.HealthVerdict;
@@ -82,7 +82,7 @@ public record AgentStatus(
             @Nullable Long kills,
             @Nullable Long repairs) {
 
-        static FencingLayerStatus of(FencingStatus.Rung layer) {
+        static FencingLayerStatus of(FencingStatus.Layer layer) {
             return new FencingLayerStatus(
                     lowerCase(layer.mode()),
                     lowerCase(layer.state()),
@@ -107,7 +107,7 @@ public record AgentStatus(
                 return null;
             }
             return new StorageStatus(
-                    storage.trouble(),
+                    storage.problem(),
                     storage.data() == null ? null : storage.data().freeBytes(),
                     storage.data() == null ? null : storage.data().totalBytes(),
                     storage.wal() == null ? null : storage.wal().freeBytes(),
@@ -128,7 +128,7 @@ public record AgentStatus(
         return new AgentStatus(
                 header.productVersion(),
                 header.member().value(),
-                verdict.isHealthy() ? null : verdict.sentence(),
+                verdict.isHealthy() ? null : verdict.message(),
                 status != null && status.replaysOwn()
                         ? new OwnWalReplay(status.position().value())
                         : null,
@@ -153,13 +153,15 @@ public record AgentStatus(
                         : server.loginFailure().reason(),
                 observed == null ? null : unlessEmpty(SlotStatus.of(observed)),
                 snapshot == null ? null : RejoinStatus.ofThisMember(snapshot),
-                trueOrAbsent(observed != null && observed.synchronous().gate() == ClientGate.SHUT),
+                trueOrAbsent(
+                        observed != null
+                                && observed.synchronous().admission() == ClientAdmission.SHUT),
                 observed == null ? null : unlessEmpty(ReplicationLagStatus.of(observed)),
                 snapshot == null ? null : snapshot.storeFailure());
     }
 
     private static RuleStatus rule(Decision decision) {
         return new RuleStatus(
-                decision.rule().code(), decision.rule().sentence(), decision.because());
+                decision.rule().code(), decision.rule().message(), decision.because());
     }
 }

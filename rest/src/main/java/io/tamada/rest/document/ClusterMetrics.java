@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class ClusterMetrics {
 
     /// @param bytes -1 for a standby that does not stream, as are the seconds.
-    private record Lag(long bytes, double seconds) {}
+    private record LagSample(long bytes, double seconds) {}
 
-    private static final Lag DISCONNECTED = new Lag(-1, -1);
+    private static final LagSample DISCONNECTED = new LagSample(-1, -1);
 
     private ClusterMetrics() {}
 
-    static void write(Metrics metrics, StatusFacts facts, Monitoring.@Nullable Past past) {
+    static void write(Metrics metrics, StatusFacts facts, Monitoring.@Nullable ClusterPast past) {
         Tags cluster = Tags.of("cluster", facts.header().scope());
         String self = facts.header().member().value();
         metrics.gauge(
@@ -52,7 +52,7 @@ final class ClusterMetrics {
         standbys.remove(self);
         for (String name : standbys) {
             Tags labels = cluster.and("node", name);
-            Lag lag = lag(name, view, status);
+            LagSample lag = lag(name, view, status);
             metrics.gauge(
                     "postgresql_streaming_replication_connected",
                     "1 if the standby replicates, 0 otherwise.",
@@ -71,11 +71,11 @@ final class ClusterMetrics {
         }
     }
 
-    private static Lag lag(String name, ClusterView view, ServerStatus leader) {
+    private static LagSample lag(String name, ClusterView view, ServerStatus leader) {
         for (ServerStatus.ReplicationConnection standby : leader.replication()) {
             if (standby.applicationName().equals(name) && standby.replayed() != null) {
                 Duration time = standby.lag().replay();
-                return new Lag(
+                return new LagSample(
                         Math.max(0, leader.position().bytesSince(standby.replayed())),
                         time == null ? 0 : time.toNanos() / 1e9);
             }
@@ -84,8 +84,8 @@ final class ClusterMetrics {
         boolean isIndirect =
                 member != null
                         && (member.tags().replicateFrom() != null || member.tags().noStream());
-        return isIndirect && MemberHealth.trouble(view, member) == null
-                ? new Lag(MemberHealth.lagBytes(view, member), Double.NaN)
+        return isIndirect && MemberHealth.problem(view, member) == null
+                ? new LagSample(MemberHealth.lagBytes(view, member), Double.NaN)
                 : DISCONNECTED;
     }
 }

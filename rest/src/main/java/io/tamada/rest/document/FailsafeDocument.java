@@ -3,7 +3,7 @@ package io.tamada.rest.document;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
@@ -32,7 +32,7 @@ public record FailsafeDocument(
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    public static String of(FailsafeCall call) {
+    public static String of(FailsafeRequest call) {
         Map<String, Long> slots = new LinkedHashMap<>();
         call.slots().forEach((name, position) -> slots.put(name, position.value()));
         return ApiJson.text(

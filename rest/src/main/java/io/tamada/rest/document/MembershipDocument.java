@@ -37,8 +37,8 @@ public record MembershipDocument(
                         ? null
                         : new MembershipRuleStatus(
                                 last.rule().code(),
-                                last.rule().sentence(),
-                                last.words(),
+                                last.rule().message(),
+                                last.description(),
                                 last.evidence()),
                 status.address() == null ? null : status.address().host(),
                 status.clusterId() == 0 ? null : Long.toHexString(status.clusterId()),

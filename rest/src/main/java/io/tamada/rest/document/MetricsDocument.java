@@ -216,7 +216,7 @@ public final class MetricsDocument {
         metrics.gauge(
                 "tamada_rule_info",
                 "The rule in force, by code and sentence.",
-                Tags.of("code", rule.code(), "sentence", rule.sentence()),
+                Tags.of("code", rule.code(), "sentence", rule.message()),
                 1);
     }
 

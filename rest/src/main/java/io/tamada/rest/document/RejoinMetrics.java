@@ -17,7 +17,7 @@ final class RejoinMetrics {
             metrics.gauge(
                     "tamada_rejoin_rung",
                     "1 for the rejoin stage that this member is in.",
-                    Tags.of("rung", step.word()),
+                    Tags.of("rung", step.label()),
                     note != null && note.step() == step ? 1 : 0);
         }
         metrics.gauge(

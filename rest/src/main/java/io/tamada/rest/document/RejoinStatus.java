@@ -2,7 +2,7 @@ package io.tamada.rest.document;
 
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.RejoinNote;
-import io.tamada.core.rejoin.Progress;
+import io.tamada.core.rejoin.ProgressWatch;
 import org.jspecify.annotations.Nullable;
 
 /// The progress of a member that is rejoining the cluster.
@@ -17,7 +17,7 @@ public record RejoinStatus(
         return note == null
                 ? null
                 : new RejoinStatus(
-                        note.step().word(), note.attempt(), note.reason(), unchangedSeconds);
+                        note.step().label(), note.attempt(), note.reason(), unchangedSeconds);
     }
 
     static @Nullable RejoinStatus ofThisMember(Snapshot snapshot) {
@@ -26,7 +26,7 @@ public record RejoinStatus(
 
     /// Returns null if no progress is being watched.
     public static @Nullable Long secondsWithoutProgress(Snapshot snapshot) {
-        Progress progress = snapshot.rejoinState().progress();
+        ProgressWatch progress = snapshot.rejoinState().progress();
         return progress == null
                 ? null
                 : Math.max(0, progress.movedAt().until(snapshot.at()).toSeconds());

@@ -128,7 +128,7 @@ public record StatusDocument(
                 status == null ? null : PostgresTimestamp.patroni(status.postmasterStart()),
                 facts.role(),
                 status == null ? null : status.serverVersion(),
-                status != null && facts.tellsPosition() ? position(status) : null,
+                status != null && facts.reportsPosition() ? position(status) : null,
                 trueOrAbsent(syncRole == SyncRole.SYNC),
                 trueOrAbsent(syncRole == SyncRole.QUORUM),
                 status == null ? null : (long) status.timeline().id(),

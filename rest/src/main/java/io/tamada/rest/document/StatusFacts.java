@@ -9,7 +9,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.DataDirectory;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.rest.health.HealthFacts;
 import io.tamada.rest.health.HealthFacts.SyncRole;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record StatusFacts(
         DocumentHeader header,
         @Nullable Snapshot snapshot,
-        @Nullable Reading reading,
+        @Nullable ProbeReading reading,
         @Nullable ServerStatus status,
         boolean leads,
         long dcsLastSeen,
@@ -64,7 +64,7 @@ public record StatusFacts(
     /// confirmed more than it can tell, and in synchronous mode a peer would take what it tells for
     /// the vote of one that is not ahead. A Patroni, too, counts no member without a position.
     /// Without synchronous mode nobody votes, and even half the truth makes a lesser peer wait.
-    boolean tellsPosition() {
+    boolean reportsPosition() {
         return status == null
                 || !status.replaysOwn()
                 || (snapshot != null && !snapshot.config().synchronous().isOn());

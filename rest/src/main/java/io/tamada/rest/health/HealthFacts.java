@@ -9,8 +9,8 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ClientAccess;
-import io.tamada.core.postgres.ProbeBoard;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ProbeResultHolder;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public record HealthFacts(
         MemberName self,
         MemberTags tags,
         @Nullable Snapshot snapshot,
-        @Nullable Reading reading,
+        @Nullable ProbeReading reading,
         ClientAccess access,
         LeaseCover covered,
         Monotonic now,
@@ -45,7 +45,7 @@ public record HealthFacts(
         QUORUM
     }
 
-    public HealthFacts withReading(Reading other) {
+    public HealthFacts withReading(ProbeReading other) {
         return new HealthFacts(self, tags, snapshot, other, access, covered, now, startedAt);
     }
 
@@ -84,10 +84,11 @@ public record HealthFacts(
     }
 
     /// The reading's status, or null when it is too old, or not of a running server.
-    public static @Nullable ServerStatus recentStatus(@Nullable Reading reading, Monotonic now) {
+    public static @Nullable ServerStatus recentStatus(
+            @Nullable ProbeReading reading, Monotonic now) {
         return reading != null
                         && reading.state() == MemberState.RUNNING
-                        && now.isBefore(reading.askedAt().plus(ProbeBoard.FRESH))
+                        && now.isBefore(reading.askedAt().plus(ProbeResultHolder.FRESH))
                 ? reading.status()
                 : null;
     }

@@ -18,16 +18,16 @@ public record HealthParameters(
         OptionalLong maximumLagBytes,
         @Nullable String replicationState,
         SortedMap<String, String> tags,
-        LagOf lagOf) {
+        LagPosition lagOf) {
 
     /// Where a standby's lag is measured.
-    public enum LagOf {
+    public enum LagPosition {
         REPLAYED,
         RECEIVED
     }
 
     public static final HealthParameters NONE =
-            new HealthParameters(OptionalLong.empty(), null, new TreeMap<>(), LagOf.REPLAYED);
+            new HealthParameters(OptionalLong.empty(), null, new TreeMap<>(), LagPosition.REPLAYED);
 
     private static final String TAG_PREFIX = "tag_";
 
@@ -52,6 +52,6 @@ public record HealthParameters(
                 lag == null ? OptionalLong.empty() : ByteCount.parse(lag),
                 query.get("replication_state"),
                 tags,
-                "write".equals(query.get("mode")) ? LagOf.RECEIVED : LagOf.REPLAYED);
+                "write".equals(query.get("mode")) ? LagPosition.RECEIVED : LagPosition.REPLAYED);
     }
 }

@@ -4,12 +4,12 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberTags;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.health.HealthFacts.SyncRole;
-import io.tamada.rest.health.HealthParameters.LagOf;
+import io.tamada.rest.health.HealthParameters.LagPosition;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -70,8 +70,8 @@ public final class HealthRules {
         if (status.inRecovery()) {
             return HealthVerdict.IN_RECOVERY;
         }
-        return status.synchronous().gate() == ClientGate.SHUT
-                ? HealthVerdict.GATE_SHUT
+        return status.synchronous().admission() == ClientAdmission.SHUT
+                ? HealthVerdict.CONNECTIONS_BLOCKED
                 : HealthVerdict.HEALTHY;
     }
 
@@ -108,7 +108,7 @@ public final class HealthRules {
             HealthVerdict lag =
                     lag(
                             parameters.maximumLagBytes().getAsLong(),
-                            LagOf.REPLAYED,
+                            LagPosition.REPLAYED,
                             status,
                             facts.view());
             if (!lag.isHealthy()) {
@@ -129,7 +129,7 @@ public final class HealthRules {
     /// A bound on the lag needs the leader's position; while the store has never answered there
     /// is none. Zero means that no leader has published one, which bounds nothing.
     private static HealthVerdict lag(
-            long maximumBytes, LagOf lagOf, ServerStatus status, @Nullable ClusterView view) {
+            long maximumBytes, LagPosition lagOf, ServerStatus status, @Nullable ClusterView view) {
         if (view == null) {
             return HealthVerdict.NO_CLUSTER_VIEW;
         }
@@ -139,7 +139,7 @@ public final class HealthRules {
         }
         Lsn replayed = status.replayed() == null ? Lsn.ZERO : status.replayed();
         Lsn received = status.received() == null ? replayed : status.received();
-        Lsn own = lagOf == LagOf.RECEIVED ? received : replayed;
+        Lsn own = lagOf == LagPosition.RECEIVED ? received : replayed;
         return own.isBefore(leader) && leader.bytesSince(own) > maximumBytes
                 ? HealthVerdict.LAGGING
                 : HealthVerdict.HEALTHY;
@@ -201,7 +201,7 @@ public final class HealthRules {
         }
         Snapshot snapshot = facts.snapshot();
         if (snapshot != null) {
-            Monotonic since = snapshot.postgres().storage().troubledSince();
+            Monotonic since = snapshot.postgres().storage().failingSince();
             Duration timeout = snapshot.config().storageTimeout();
             if (since != null && !timeout.isZero() && isLate(since, timeout, facts.now())) {
                 return HealthVerdict.STORAGE_FAILS;

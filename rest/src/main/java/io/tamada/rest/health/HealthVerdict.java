@@ -10,7 +10,7 @@ public enum HealthVerdict {
     NO_RECENT_ANSWER("PostgreSQL is not running, or has not answered for four seconds"),
     LOGINS_FAIL("PostgreSQL is running, but every new login fails"),
     IN_RECOVERY("PostgreSQL is in recovery"),
-    GATE_SHUT("clients are kept out until what the server recovered is safe"),
+    CONNECTIONS_BLOCKED("clients are kept out until what the server recovered is safe"),
     NOT_IN_RECOVERY("PostgreSQL is not in recovery"),
     NO_LOAD_BALANCE("the member has the tag noloadbalance"),
     LAGGING("the replay lag is above the limit"),
@@ -24,14 +24,14 @@ public enum HealthVerdict {
     NOT_ASYNC("a synchronous or quorum standby"),
     LOOP_LATE("the agent's loop has not ended a round for too long");
 
-    private final String sentence;
+    private final String message;
 
-    HealthVerdict(String sentence) {
-        this.sentence = sentence;
+    HealthVerdict(String message) {
+        this.message = message;
     }
 
-    public String sentence() {
-        return sentence;
+    public String message() {
+        return message;
     }
 
     public boolean isHealthy() {

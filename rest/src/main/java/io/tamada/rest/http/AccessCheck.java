@@ -6,15 +6,15 @@ import io.micronaut.http.MutableHttpResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.Problem;
-import io.tamada.rest.control.Admission;
-import io.tamada.rest.control.Reply;
+import io.tamada.rest.control.AccessControl;
+import io.tamada.rest.control.CommandResponse;
 import io.tamada.rest.control.RequestOrigin;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Enforces the access rule of an endpoint.
-record AccessCheck(Admission admission, FailsafeApi failsafe) {
+record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessCheck.class);
 
@@ -43,10 +43,12 @@ record AccessCheck(Admission admission, FailsafeApi failsafe) {
                                 request.header("Host"),
                                 request.header("X-Forwarded-Host")));
         if (foreignOrigin != null) {
-            return denied(request, "origin_not_allowed", Reply.sentence(403, foreignOrigin));
+            return denied(
+                    request, "origin_not_allowed", CommandResponse.ofMessage(403, foreignOrigin));
         }
         if (level == AccessLevel.MEMBER) {
-            Reply refusal = failsafe.refusal(request.address(), request.header("Authorization"));
+            CommandResponse refusal =
+                    failsafe.refusal(request.address(), request.header("Authorization"));
             return refusal == null ? granted(request, false) : new Denied(refusal.toResponse());
         }
         // An agent that was frozen finds commands in its socket that their clients have long since
@@ -69,23 +71,24 @@ record AccessCheck(Admission admission, FailsafeApi failsafe) {
     private AccessResult admit(RoutedRequest request, AccessLevel level) {
         if (level == AccessLevel.DASHBOARD && request.header(Caller.OPERATOR_HEADER) == null) {
             return new Denied(
-                    Reply.sentence(403, "the header " + Caller.OPERATOR_HEADER + " is expected")
+                    CommandResponse.ofMessage(
+                                    403, "the header " + Caller.OPERATOR_HEADER + " is expected")
                             .toResponse());
         }
-        Admission.Visitor visitor =
-                new Admission.Visitor(
+        AccessControl.ClientIdentity visitor =
+                new AccessControl.ClientIdentity(
                         request.address(),
                         request.hasCertificate(),
                         request.header("Authorization"));
         return switch (admission.judge(visitor, level == AccessLevel.AUTHENTICATED)) {
-            case Admission.Verdict.Admitted(boolean authenticated) ->
+            case AccessControl.AccessDecision.Admitted(boolean authenticated) ->
                     granted(request, authenticated);
-            case Admission.Verdict.Refused(String code, Reply reply) -> {
+            case AccessControl.AccessDecision.Refused(String code, CommandResponse response) -> {
                 if (level == AccessLevel.DASHBOARD) {
                     // The dashboard has its own login form, so the browser must not prompt.
-                    reply.headers().remove("WWW-Authenticate");
+                    response.headers().remove("WWW-Authenticate");
                 }
-                yield denied(request, code, reply);
+                yield denied(request, code, response);
             }
         };
     }
@@ -100,7 +103,7 @@ record AccessCheck(Admission admission, FailsafeApi failsafe) {
                         request.method() + " " + request.target().encodedEndpoint()));
     }
 
-    private static Denied denied(RoutedRequest request, String code, Reply reply) {
+    private static Denied denied(RoutedRequest request, String code, CommandResponse reply) {
         LOG.warn("{} was refused: {}", request, reply.text());
         String path = request.target().path();
         if (!Errors.isVersioned(path)) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// One connection, seen from the socket's side: what it is doing, and since when.
 final class Connection extends ChannelInboundHandlerAdapter {
 
-    private enum Phase {
+    private enum ConnectionPhase {
         /// Nothing whole has come in yet, or the next request has begun.
         RECEIVING,
         /// Between two requests.
@@ -20,7 +20,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private final Connections all;
-    private Phase phase = Phase.RECEIVING;
+    private ConnectionPhase phase = ConnectionPhase.RECEIVING;
     private long sinceNanos = System.nanoTime();
     private @Nullable ChannelHandlerContext context;
 
@@ -48,8 +48,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext current, Object bytes) throws Exception {
-        if (phase == Phase.IDLE) {
-            enter(Phase.RECEIVING);
+        if (phase == ConnectionPhase.IDLE) {
+            enter(ConnectionPhase.RECEIVING);
         }
         super.channelRead(current, bytes);
     }
@@ -57,24 +57,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext current) throws Exception {
         if (!current.channel().isWritable()) {
-            enter(Phase.UNREAD);
-        } else if (phase == Phase.UNREAD) {
-            enter(Phase.IDLE);
+            enter(ConnectionPhase.UNREAD);
+        } else if (phase == ConnectionPhase.UNREAD) {
+            enter(ConnectionPhase.IDLE);
         }
         super.channelWritabilityChanged(current);
     }
 
     /// A whole request has been read and answered.
     void answered() {
-        if (phase != Phase.UNREAD) {
-            enter(Phase.IDLE);
+        if (phase != ConnectionPhase.UNREAD) {
+            enter(ConnectionPhase.IDLE);
         }
         all.used(this);
     }
 
     /// A command has been handed on.
     void commanded() {
-        enter(Phase.COMMANDED);
+        enter(ConnectionPhase.COMMANDED);
         all.used(this);
     }
 
@@ -92,8 +92,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Ends the connection of a client that took too long, and tells it so where it has begun a
     /// command.
     void expire() {
-        if (context != null && phase == Phase.RECEIVING) {
-            var _ = context.fireUserEventTriggered(new RequestGate.Late(all.limits().request()));
+        if (context != null && phase == ConnectionPhase.RECEIVING) {
+            var _ =
+                    context.fireUserEventTriggered(
+                            new RequestFilter.RequestTimeout(all.limits().request()));
         } else {
             close();
         }
@@ -105,7 +107,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void enter(Phase next) {
+    private void enter(ConnectionPhase next) {
         phase = next;
         sinceNanos = System.nanoTime();
     }

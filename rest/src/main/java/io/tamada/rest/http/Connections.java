@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class Connections {
 
     private final ConnectionLimits limits;
-    private final LinkedHashSet<Connection> unproven = new LinkedHashSet<>();
-    private final LinkedHashSet<Connection> proven = new LinkedHashSet<>();
+    private final LinkedHashSet<Connection> unused = new LinkedHashSet<>();
+    private final LinkedHashSet<Connection> used = new LinkedHashSet<>();
     private @Nullable Future<?> sweeping;
 
     Connections(ConnectionLimits limits) {
@@ -52,34 +52,34 @@ final class Connections {
                 oldest.close();
             }
         }
-        unproven.add(connection);
+        unused.add(connection);
     }
 
     void closed(Connection connection) {
-        if (!unproven.remove(connection)) {
-            proven.remove(connection);
+        if (!unused.remove(connection)) {
+            used.remove(connection);
         }
     }
 
     /// A whole request has come in: this client means it.
     void used(Connection connection) {
-        unproven.remove(connection);
-        proven.addLast(connection);
+        unused.remove(connection);
+        used.addLast(connection);
     }
 
     int open() {
-        return unproven.size() + proven.size();
+        return unused.size() + used.size();
     }
 
     /// Closes whatever has waited too long.
     void sweep(long nowNanos) {
         List<Connection> late = new ArrayList<>();
-        for (Connection connection : unproven) {
+        for (Connection connection : unused) {
             if (connection.isLate(nowNanos)) {
                 late.add(connection);
             }
         }
-        for (Connection connection : proven) {
+        for (Connection connection : used) {
             if (connection.isLate(nowNanos)) {
                 late.add(connection);
             }
@@ -95,9 +95,9 @@ final class Connections {
     }
 
     private @Nullable Connection oldest() {
-        if (!unproven.isEmpty()) {
-            return unproven.getFirst();
+        if (!unused.isEmpty()) {
+            return unused.getFirst();
         }
-        return proven.isEmpty() ? null : proven.getFirst();
+        return used.isEmpty() ? null : used.getFirst();
     }
 }

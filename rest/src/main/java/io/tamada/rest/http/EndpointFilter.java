@@ -12,7 +12,7 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.api.RequiresAccess;
-import io.tamada.rest.control.Admission;
+import io.tamada.rest.control.AccessControl;
 import io.tamada.rest.control.ControlPorts;
 import jakarta.annotation.PreDestroy;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /// Surrounds every controller method. It moves the request off the event loop and enforces the
-/// access rule. [RequestGate] has already received the whole body, so
+/// access rule. [RequestFilter] has already received the whole body, so
 /// argument binding and the controller run on the same thread as this filter.
 @ServerFilter(ServerFilter.MATCH_ALL_PATTERN)
 final class EndpointFilter {
@@ -62,7 +62,8 @@ final class EndpointFilter {
                     Thread.ofPlatform().name("rest-", 1).daemon().factory());
 
     EndpointFilter(ControlPorts ports, FailsafeApi failsafe) {
-        this.access = new AccessCheck(new Admission(ports.settings(), ports.snapshots()), failsafe);
+        this.access =
+                new AccessCheck(new AccessControl(ports.settings(), ports.snapshots()), failsafe);
     }
 
     @RequestFilter

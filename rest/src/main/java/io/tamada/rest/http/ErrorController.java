@@ -30,7 +30,7 @@ final class ErrorController {
         return answer(RoutedRequest.of(request), failure).toResponse();
     }
 
-    static Answer answer(RoutedRequest request, Throwable failure) {
+    static ReadResponse answer(RoutedRequest request, Throwable failure) {
         String path = request.target().path();
         return switch (failure) {
             case ProblemException e -> Errors.of(path, e.problem());
@@ -39,7 +39,7 @@ final class ErrorController {
                     HealthPath.of(request.target()) == null
                             ? Errors.notFound(path)
                             : notAllowed(request, Set.of());
-            case ContentLengthExceededException _ -> Errors.of(path, RequestGate.tooLarge());
+            case ContentLengthExceededException _ -> Errors.of(path, RequestFilter.tooLarge());
             case InterruptedException _ ->
                     Errors.of(
                             path,
@@ -63,11 +63,11 @@ final class ErrorController {
         };
     }
 
-    private static Answer invalid(String path, String detail) {
+    private static ReadResponse invalid(String path, String detail) {
         return Errors.of(path, ProblemException.invalidRequest(detail).problem());
     }
 
-    private static Answer notAllowed(RoutedRequest request, Set<String> ofControllers) {
+    private static ReadResponse notAllowed(RoutedRequest request, Set<String> ofControllers) {
         List<String> declared = new ArrayList<>(ofControllers);
         if (HealthPath.of(request.target()) != null) {
             declared.add("GET");

@@ -23,19 +23,22 @@ final class Errors {
         return uri.equals("/v1") || uri.startsWith("/v1/") || uri.startsWith("/v1?");
     }
 
-    static Answer of(String uri, Problem problem) {
+    static ReadResponse of(String uri, Problem problem) {
         return isVersioned(uri)
-                ? new Answer(
-                        problem.status(), Answer.ContentType.PROBLEM, ApiJson.bytes(problem), null)
-                : Answer.error(problem.status(), problem.detail());
+                ? new ReadResponse(
+                        problem.status(),
+                        ReadResponse.ContentType.PROBLEM,
+                        ApiJson.bytes(problem),
+                        null)
+                : ReadResponse.error(problem.status(), problem.detail());
     }
 
-    static Answer notFound(String path) {
+    static ReadResponse notFound(String path) {
         return of(path, Problem.of(404, "not_found", "there is nothing at " + path));
     }
 
     /// @param declared the methods of the path. `GET` implies `HEAD` and `OPTIONS`.
-    static Answer notAllowed(String path, String method, Collection<String> declared) {
+    static ReadResponse notAllowed(String path, String method, Collection<String> declared) {
         String allowed =
                 METHOD_ORDER.stream()
                         .filter(
@@ -43,13 +46,13 @@ final class Errors {
                                         declared.contains(
                                                 READ_METHODS.contains(name) ? "GET" : name))
                         .collect(Collectors.joining(", "));
-        Answer error =
+        ReadResponse error =
                 of(
                         path,
                         Problem.of(
                                 405,
                                 "method_not_allowed",
                                 method + " is not allowed here; allowed: " + allowed));
-        return new Answer(error.status(), error.type(), error.body(), allowed);
+        return new ReadResponse(error.status(), error.type(), error.body(), allowed);
     }
 }

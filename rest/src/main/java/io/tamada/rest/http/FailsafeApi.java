@@ -1,15 +1,15 @@
 package io.tamada.rest.http;
 
-import io.tamada.core.failsafe.FailsafeBoard;
+import io.tamada.core.failsafe.FailsafeState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.postgres.ProbeBoard;
+import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.ApiJson;
-import io.tamada.rest.control.Admission;
+import io.tamada.rest.control.AccessControl;
+import io.tamada.rest.control.CommandResponse;
 import io.tamada.rest.control.MemberAddresses;
-import io.tamada.rest.control.Reply;
 import io.tamada.rest.document.ErrorDocument;
 import io.tamada.rest.document.FailsafeDocument;
 import java.net.InetAddress;
@@ -24,22 +24,22 @@ import org.jspecify.annotations.Nullable;
 /// Without any check, anybody in the network could put off a failover for ever.
 public final class FailsafeApi {
 
-    private final FailsafeBoard board;
-    private final ProbeBoard probe;
+    private final FailsafeState failsafeState;
+    private final ProbeResultHolder probe;
     private final TimeSource time;
     private final Runnable asked;
-    private final Supplier<RestSettings> settings;
+    private final Supplier<RestServerSettings> settings;
     private final MemberAddresses addresses = new MemberAddresses();
 
     /// @param settings as they are now; a reload may change them.
     /// @param asked called after a consent was given, so that the loop takes note.
     public FailsafeApi(
-            Supplier<RestSettings> settings,
-            FailsafeBoard board,
-            ProbeBoard probe,
+            Supplier<RestServerSettings> settings,
+            FailsafeState failsafeState,
+            ProbeResultHolder probe,
             TimeSource time,
             Runnable asked) {
-        this.board = board;
+        this.failsafeState = failsafeState;
         this.probe = probe;
         this.time = time;
         this.asked = asked;
@@ -47,15 +47,15 @@ public final class FailsafeApi {
     }
 
     /// Returns null if the client may call `POST /failsafe`.
-    @Nullable Reply refusal(InetAddress from, @Nullable String authorization) {
-        RestSettings.Login login = settings.get().login();
+    @Nullable CommandResponse refusal(InetAddress from, @Nullable String authorization) {
+        RestServerSettings.BasicAuth login = settings.get().login();
         if (login != null) {
-            if (Admission.whyUnknown(login, authorization) != null) {
-                Reply refused = error(401, "a user name and a password are asked for");
+            if (AccessControl.whyUnknown(login, authorization) != null) {
+                CommandResponse refused = error(401, "a user name and a password are asked for");
                 refused.headers().put("WWW-Authenticate", "Basic realm=\"tamada\"");
                 return refused;
             }
-        } else if (!addresses.include(board.terms().known().values(), from)) {
+        } else if (!addresses.include(failsafeState.terms().known().values(), from)) {
             return error(
                     403,
                     from.getHostAddress()
@@ -65,24 +65,25 @@ public final class FailsafeApi {
         return null;
     }
 
-    Reply post(String body) {
+    CommandResponse post(String body) {
         MemberName leader = FailsafeDocument.leaderOf(body);
         if (leader == null) {
             return error(400, "the body is no JSON object with the leader's name");
         }
-        if (board.terms().ttl() == null) {
+        if (failsafeState.terms().ttl() == null) {
             return disabled();
         }
-        ProbeBoard.Reading reading = probe.latest();
+        ProbeResultHolder.ProbeReading reading = probe.latest();
         ServerStatus status = reading == null ? null : reading.status();
         if (status != null && !status.inRecovery()) {
-            return Reply.sentence(500, LEADING);
+            return CommandResponse.ofMessage(500, LEADING);
         }
-        return switch (board.ask(leader, time.now())) {
-            case FailsafeBoard.Reply.Accepted(var ttl) -> {
-                board.told(FailsafeDocument.slotsOf(body));
+        return switch (failsafeState.requestAcknowledgement(leader, time.now())) {
+            case FailsafeState.AcknowledgementResult.Accepted(var ttl) -> {
+                failsafeState.setLeaderSlots(FailsafeDocument.slotsOf(body));
                 asked.run();
-                Reply accepted = Reply.sentence(200, FailsafeDocument.ACCEPTED);
+                CommandResponse accepted =
+                        CommandResponse.ofMessage(200, FailsafeDocument.ACCEPTED);
                 accepted.headers().put(FailsafeDocument.TTL_HEADER, Long.toString(ttl.toMillis()));
                 if (status != null) {
                     accepted.headers()
@@ -92,20 +93,21 @@ public final class FailsafeApi {
                 }
                 yield accepted;
             }
-            case FailsafeBoard.Reply.Leading() -> Reply.sentence(500, LEADING);
-            case FailsafeBoard.Reply.OtherLeads(MemberName other) ->
-                    Reply.sentence(500, other + " is the leader");
-            case FailsafeBoard.Reply.Disabled() -> disabled();
+            case FailsafeState.AcknowledgementResult.Leading() ->
+                    CommandResponse.ofMessage(500, LEADING);
+            case FailsafeState.AcknowledgementResult.OtherLeads(MemberName other) ->
+                    CommandResponse.ofMessage(500, other + " is the leader");
+            case FailsafeState.AcknowledgementResult.Disabled() -> disabled();
         };
     }
 
     private static final String LEADING = "Running as a leader";
 
-    private static Reply error(int status, String message) {
-        return Reply.json(status, ApiJson.text(ErrorDocument.of(message)));
+    private static CommandResponse error(int status, String message) {
+        return CommandResponse.json(status, ApiJson.text(ErrorDocument.of(message)));
     }
 
-    private static Reply disabled() {
+    private static CommandResponse disabled() {
         return error(502, "failsafe mode is disabled, or cannot be recorded");
     }
 }

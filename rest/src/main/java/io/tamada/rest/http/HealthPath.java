@@ -38,7 +38,7 @@ public sealed interface HealthPath {
                     Map.entry("/readiness", HealthCheck.READINESS));
 
     /// Returns null if the path is not that of a health check.
-    static @Nullable HealthPath of(Target target) {
+    static @Nullable HealthPath of(RequestTarget target) {
         String path = target.endpoint();
         HealthCheck check = SERVER_CHECKS.get(path);
         if (check != null) {

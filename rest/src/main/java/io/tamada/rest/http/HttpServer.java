@@ -4,7 +4,7 @@ import io.micronaut.context.ApplicationContext;
 import io.micronaut.runtime.server.EmbeddedServer;
 import io.netty.channel.Channel;
 import io.tamada.platform.tls.TlsFileException;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,13 +44,13 @@ public final class HttpServer implements AutoCloseable {
     /// @param services the objects that controllers receive through their constructors.
     /// @throws TlsFileException when a certificate or key cannot be used.
     public static HttpServer of(
-            Supplier<RestSettings> live,
+            Supplier<RestServerSettings> live,
             ConnectionLimits limits,
             ReadApi api,
             List<Object> services,
             boolean sharesPort)
             throws TlsFileException {
-        RestSettings settings = live.get();
+        RestServerSettings settings = live.get();
         ServerParts parts =
                 new ServerParts(
                         api,
@@ -98,7 +98,7 @@ public final class HttpServer implements AutoCloseable {
         context.close();
     }
 
-    private static Map<String, Object> properties(RestSettings settings) {
+    private static Map<String, Object> properties(RestServerSettings settings) {
         Map<String, Object> properties = new LinkedHashMap<>();
         int number = 0;
         for (String host : settings.hosts().isEmpty() ? ALL_HOSTS : settings.hosts()) {

@@ -5,20 +5,20 @@ import io.tamada.core.cluster.Initialization;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.port.TimeSource;
-import io.tamada.core.postgres.ClientGate;
-import io.tamada.core.postgres.ProbeBoard;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ClientAdmission;
+import io.tamada.core.postgres.ProbeResultHolder;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.Monitoring;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.document.DocumentHeader;
 import io.tamada.rest.document.MetricsDocument;
 import io.tamada.rest.document.StatusFacts;
@@ -42,8 +42,8 @@ public final class ReadApi {
     private static final Duration DEMAND_LIMIT = Duration.ofSeconds(1);
 
     private final DocumentHeader header;
-    private final SnapshotBoard snapshots;
-    private final ProbeBoard probe;
+    private final SnapshotHolder snapshots;
+    private final ProbeResultHolder probe;
     private final WriteDeadline deadline;
     private final TimeSource time;
     private final AgentFacts agent;
@@ -52,9 +52,9 @@ public final class ReadApi {
     private volatile @Nullable Supplier<MembershipStatus> membership;
 
     public ReadApi(
-            RestSettings settings,
-            SnapshotBoard snapshots,
-            ProbeBoard probe,
+            RestServerSettings settings,
+            SnapshotHolder snapshots,
+            ProbeResultHolder probe,
             WriteDeadline deadline,
             TimeSource time,
             AgentFacts agent) {
@@ -97,26 +97,26 @@ public final class ReadApi {
         return snapshots.latest();
     }
 
-    Answer health(HealthPath path, Target target) {
+    ReadResponse health(HealthPath path, RequestTarget target) {
         return switch (path) {
             case HealthPath.OfServer(var check) -> health(check, target, moment().health());
             case HealthPath.OfFeature(var featurePath) -> {
                 PublishedHealth health = agent.featureHealth().get(featurePath);
-                yield Answer.json(
+                yield ReadResponse.json(
                         health.healthy() ? 200 : 503,
                         health.json().getBytes(StandardCharsets.UTF_8));
             }
         };
     }
 
-    private Answer health(HealthCheck check, Target target, HealthFacts health) {
+    private ReadResponse health(HealthCheck check, RequestTarget target, HealthFacts health) {
         HealthVerdict verdict =
                 HealthRules.judge(check, HealthParameters.of(target.query()), health);
-        return Answer.json(verdict.httpStatus(), bodies.of(status(health), verdict));
+        return ReadResponse.json(verdict.httpStatus(), bodies.of(status(health), verdict));
     }
 
     /// The answer to `/primary`; null if it is about to change and is worth waiting for.
-    @Nullable Answer primaryIfSettled(Target target) {
+    @Nullable ReadResponse primaryIfSettled(RequestTarget target) {
         HealthFacts health = moment().health();
         return isFirstPrimaryOpening(health) ? null : health(HealthCheck.PRIMARY, target, health);
     }
@@ -135,7 +135,7 @@ public final class ReadApi {
         if (status == null) {
             return view != null && !(view.initialization() instanceof Initialization.Done);
         }
-        return status.synchronous().gate() == ClientGate.SHUT
+        return status.synchronous().admission() == ClientAdmission.SHUT
                 && status.timeline().equals(Timeline.FIRST)
                 && snapshot.decision().rule() != RuleId.GATE_SHUT;
     }
@@ -150,7 +150,7 @@ public final class ReadApi {
     }
 
     public boolean isReadSince(Monotonic moment) {
-        Reading reading = probe.latest();
+        ProbeReading reading = probe.latest();
         return reading != null && !reading.askedAt().isBefore(moment);
     }
 
@@ -159,25 +159,25 @@ public final class ReadApi {
     }
 
     /// The status document, which says nothing of PostgreSQL that was read before the moment.
-    public Answer statusReadSince(Monotonic demanded) {
+    public ReadResponse statusReadSince(Monotonic demanded) {
         HealthFacts health = moment().health();
-        Reading reading = health.reading();
+        ProbeReading reading = health.reading();
         if (reading != null && reading.askedAt().isBefore(demanded)) {
-            health = health.withReading(new Reading(null, reading.askedAt(), reading.state()));
+            health = health.withReading(new ProbeReading(null, reading.askedAt(), reading.state()));
         }
-        return Answer.json(200, bodies.of(status(health), HealthVerdict.HEALTHY));
+        return ReadResponse.json(200, bodies.of(status(health), HealthVerdict.HEALTHY));
     }
 
-    public Answer status() {
-        return Answer.json(200, bodies.of(status(moment().health()), HealthVerdict.HEALTHY));
+    public ReadResponse status() {
+        return ReadResponse.json(200, bodies.of(status(moment().health()), HealthVerdict.HEALTHY));
     }
 
-    public Answer metrics() {
-        Moment moment = moment();
+    public ReadResponse metrics() {
+        RequestFacts moment = moment();
         HealthFacts health = moment.health();
-        return new Answer(
+        return new ReadResponse(
                 200,
-                Answer.ContentType.METRICS,
+                ReadResponse.ContentType.METRICS,
                 MetricsDocument.of(status(health), moment.term(), health.now(), monitoring()),
                 null);
     }
@@ -188,15 +188,15 @@ public final class ReadApi {
 
     /// All that is known at one moment. The clock is read after the boards, so that nothing looks
     /// younger than it is.
-    private record Moment(HealthFacts health, WriteDeadline.@Nullable Term term) {}
+    private record RequestFacts(HealthFacts health, WriteDeadline.@Nullable Term term) {}
 
-    private Moment moment() {
+    private RequestFacts moment() {
         Snapshot snapshot = snapshots.latest();
-        Reading reading = probe.latest();
+        ProbeReading reading = probe.latest();
         WriteDeadline.Term term = deadline.current();
         Monotonic now = time.now();
         LeaseCover cover = deadline.covers(now) ? LeaseCover.MAY_WRITE : LeaseCover.MAY_NOT_WRITE;
-        return new Moment(
+        return new RequestFacts(
                 new HealthFacts(
                         header.member(),
                         tags(snapshot),

@@ -9,8 +9,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.platform.tls.PemFiles;
-import io.tamada.platform.tls.Renewed;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestTls;
 import io.tamada.rest.tls.CipherList;
@@ -28,24 +28,23 @@ final class ReloadingTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
 
-    private final Renewed<SslContext> context;
+    private final FileBackedValue<SslContext> context;
     private final boolean optional;
 
     /// @throws TlsFileException when a file cannot be used.
     ReloadingTls(RestTls files) throws TlsFileException {
         optional = files.plainHealthChecks();
         context =
-                new Renewed<>(
-                        Arrays.asList(
-                                files.certificateFile(), files.keyFile(), files.authorityFile()),
+                new FileBackedValue<>(
+                        Arrays.asList(files.certificateFile(), files.keyFile(), files.caFile()),
                         () -> build(files),
-                        trouble -> {
-                            if (trouble == null) {
+                        problem -> {
+                            if (problem == null) {
                                 LOG.info("restapi: the certificates were read again");
                             } else {
                                 LOG.warn(
                                         "restapi: {}; the certificates of before stay in use",
-                                        trouble.getMessage());
+                                        problem.getMessage());
                             }
                         });
     }
@@ -81,8 +80,8 @@ final class ReloadingTls {
                 suites.addAll(files.ciphers());
                 builder.ciphers(suites, SupportedCipherSuiteFilter.INSTANCE);
             }
-            if (files.authorityFile() != null) {
-                builder.trustManager(PemFiles.trust(files.authorityFile())[0]);
+            if (files.caFile() != null) {
+                builder.trustManager(PemFiles.trust(files.caFile())[0]);
             }
             return builder.build();
         } catch (SSLException unusable) {

@@ -26,9 +26,9 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/// A request that [RequestGate] passes on to the controllers, as its client sent it. A connection
+/// A request that [RequestFilter] passes on to the controllers, as its client sent it. A connection
 /// has one such request at a time.
-record RoutedRequest(HttpRequest head, Target target, Channel channel) {
+record RoutedRequest(HttpRequest head, RequestTarget target, Channel channel) {
 
     private static final AttributeKey<RoutedRequest> CURRENT =
             AttributeKey.valueOf(RoutedRequest.class.getName());

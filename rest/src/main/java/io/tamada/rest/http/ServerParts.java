@@ -1,7 +1,7 @@
 package io.tamada.rest.http;
 
 import io.netty.channel.Channel;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// @param settings as they are now; a reload may change them.
 /// @param tls null for plain HTTP.
 /// @param listeners the listening sockets, which add themselves.
-/// @param sharesPort whether a [StandIn] listens there as well.
+/// @param sharesPort whether a [HealthCheckStandIn] listens there as well.
 public record ServerParts(
         ReadApi api,
         Connections connections,
-        Supplier<RestSettings> settings,
+        Supplier<RestServerSettings> settings,
         @Nullable ReloadingTls tls,
         List<Channel> listeners,
         boolean sharesPort) {}

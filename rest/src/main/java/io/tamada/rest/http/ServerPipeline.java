@@ -61,7 +61,7 @@ final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustom
             pipeline.addAfter(
                     ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
                     "gate",
-                    new RequestGate(parts.api(), parts.settings(), connection));
+                    new RequestFilter(parts.api(), parts.settings(), connection));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.rest.http;
 
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.rest.document.StatusDocument;
 import io.tamada.rest.document.StatusFacts;
 import io.tamada.rest.health.HealthVerdict;
@@ -34,7 +34,7 @@ final class StatusBodies {
         }
 
         @SuppressWarnings("ReferenceEquality")
-        private static boolean same(@Nullable Reading a, @Nullable Reading b) {
+        private static boolean same(@Nullable ProbeReading a, @Nullable ProbeReading b) {
             return a == b;
         }
     }

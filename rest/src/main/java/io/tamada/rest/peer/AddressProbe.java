@@ -27,8 +27,8 @@ public final class AddressProbe {
 
     /// The agent whose API is at a URL; null when none answers, or one that does not say its name.
     public @Nullable Agent agentAt(String apiUrl, Duration timeout) {
-        return round.ask(
-                        List.of(new PeerRound.Target("address", apiUrl)),
+        return round.send(
+                        List.of(new PeerRound.PeerTarget("address", apiUrl)),
                         PeerRequest.STATUS,
                         timeout,
                         READING)
@@ -37,24 +37,24 @@ public final class AddressProbe {
     }
 
     /// A list has no room for null.
-    private record Found(@Nullable Agent agent) {}
+    private record ProbedAgent(@Nullable Agent agent) {}
 
-    private static final PeerRound.Reading<Found> READING =
-            new PeerRound.Reading<>() {
+    private static final PeerRound.ResponseParser<ProbedAgent> READING =
+            new PeerRound.ResponseParser<>() {
                 @Override
-                public Found answered(String name, WebResponse answer) throws IOException {
+                public ProbedAgent answered(String name, WebResponse answer) throws IOException {
                     JsonNode patroni = JSON.readTree(answer.body()).path("patroni");
                     return patroni.has("scope") && patroni.has("name")
-                            ? new Found(
+                            ? new ProbedAgent(
                                     new Agent(
                                             patroni.path("scope").asText(),
                                             patroni.path("name").asText()))
-                            : new Found(null);
+                            : new ProbedAgent(null);
                 }
 
                 @Override
-                public Found missing(String name, String reason) {
-                    return new Found(null);
+                public ProbedAgent missing(String name, String reason) {
+                    return new ProbedAgent(null);
                 }
             };
 }

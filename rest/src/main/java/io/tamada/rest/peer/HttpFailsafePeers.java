@@ -1,14 +1,14 @@
 package io.tamada.rest.peer;
 
-import io.tamada.core.failsafe.FailsafeAnswer;
-import io.tamada.core.failsafe.FailsafeCall;
+import io.tamada.core.failsafe.FailsafeRequest;
+import io.tamada.core.failsafe.FailsafeResponse;
 import io.tamada.core.port.FailsafePeers;
 import io.tamada.core.wal.Lsn;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.http.WebResponse;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.document.FailsafeDocument;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,41 +25,41 @@ public final class HttpFailsafePeers implements FailsafePeers {
     private static final int OK = 200;
     private static final int SHOWN = 120;
 
-    private static final PeerRound.Reading<FailsafeAnswer> READING =
-            new PeerRound.Reading<>() {
+    private static final PeerRound.ResponseParser<FailsafeResponse> READING =
+            new PeerRound.ResponseParser<>() {
                 @Override
-                public FailsafeAnswer answered(String name, WebResponse answer) {
+                public FailsafeResponse answered(String name, WebResponse answer) {
                     return answer.status() == OK && answer.body().equals(FailsafeDocument.ACCEPTED)
-                            ? new FailsafeAnswer.Accepted(
+                            ? new FailsafeResponse.Accepted(
                                     name,
                                     promised(answer.headers().get(FailsafeDocument.TTL_HEADER)),
                                     position(answer.headers().get(FailsafeDocument.LSN_HEADER)))
-                            : new FailsafeAnswer.Missing(name, refusal(answer));
+                            : new FailsafeResponse.Missing(name, refusal(answer));
                 }
 
                 @Override
-                public FailsafeAnswer missing(String name, String reason) {
-                    return new FailsafeAnswer.Missing(name, reason);
+                public FailsafeResponse missing(String name, String reason) {
+                    return new FailsafeResponse.Missing(name, reason);
                 }
             };
 
     private final PeerRound round;
-    private final Supplier<RestSettings.@Nullable Login> login;
+    private final Supplier<RestServerSettings.@Nullable BasicAuth> login;
 
     /// @param login what the members ask for before they change anything; null for nothing.
-    public HttpFailsafePeers(PeerTls tls, Supplier<RestSettings.@Nullable Login> login) {
+    public HttpFailsafePeers(PeerTls tls, Supplier<RestServerSettings.@Nullable BasicAuth> login) {
         this.round = new PeerRound(tls);
         this.login = login;
     }
 
     @Override
-    public List<FailsafeAnswer> ask(
-            FailsafeCall call, SortedMap<String, String> members, Duration timeout) {
-        List<PeerRound.Target> targets = new ArrayList<>(members.size());
+    public List<FailsafeResponse> requestAcknowledgements(
+            FailsafeRequest call, SortedMap<String, String> members, Duration timeout) {
+        List<PeerRound.PeerTarget> targets = new ArrayList<>(members.size());
         for (Map.Entry<String, String> member : members.entrySet()) {
-            targets.add(new PeerRound.Target(member.getKey(), member.getValue()));
+            targets.add(new PeerRound.PeerTarget(member.getKey(), member.getValue()));
         }
-        return round.ask(
+        return round.send(
                 targets,
                 new PeerRequest("POST", "/failsafe", authorization(), FailsafeDocument.of(call)),
                 timeout,
@@ -67,7 +67,7 @@ public final class HttpFailsafePeers implements FailsafePeers {
     }
 
     private @Nullable String authorization() {
-        RestSettings.Login known = login.get();
+        RestServerSettings.BasicAuth known = login.get();
         return known == null ? null : "Basic " + known.encoded();
     }
 

@@ -17,8 +17,8 @@ import java.util.List;
 /// Asks peers for their status over their REST API, all at once.
 public final class HttpPeerProbe implements PeerProbe {
 
-    private static final PeerRound.Reading<PeerReport> READING =
-            new PeerRound.Reading<>() {
+    private static final PeerRound.ResponseParser<PeerReport> READING =
+            new PeerRound.ResponseParser<>() {
                 @Override
                 public PeerReport answered(String name, WebResponse answer) throws IOException {
                     return PeerDocument.report(
@@ -39,11 +39,11 @@ public final class HttpPeerProbe implements PeerProbe {
     }
 
     @Override
-    public List<PeerReport> ask(List<Member> members, Duration timeout) {
-        List<PeerRound.Target> targets = new ArrayList<>(members.size());
+    public List<PeerReport> query(List<Member> members, Duration timeout) {
+        List<PeerRound.PeerTarget> targets = new ArrayList<>(members.size());
         for (Member member : members) {
-            targets.add(new PeerRound.Target(member.name().value(), member.apiUrl()));
+            targets.add(new PeerRound.PeerTarget(member.name().value(), member.apiUrl()));
         }
-        return round.ask(targets, PeerRequest.STATUS, timeout, READING);
+        return round.send(targets, PeerRequest.STATUS, timeout, READING);
     }
 }

@@ -51,7 +51,7 @@ final class ClusterController {
         return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE)
                 .body(
                         new ErrorDocument(
-                                HealthVerdict.NO_CLUSTER_VIEW.sentence(),
+                                HealthVerdict.NO_CLUSTER_VIEW.message(),
                                 nodes == null ? null : MembershipDocument.of(nodes)));
     }
 
@@ -96,7 +96,7 @@ final class ClusterController {
     private <T> T withView(int statusWithoutView, BiFunction<Snapshot, ClusterView, T> document) {
         Snapshot snapshot = api.snapshot();
         if (snapshot == null || snapshot.view() == null) {
-            throw unavailable(statusWithoutView, HealthVerdict.NO_CLUSTER_VIEW.sentence());
+            throw unavailable(statusWithoutView, HealthVerdict.NO_CLUSTER_VIEW.message());
         }
         return document.apply(snapshot, snapshot.view());
     }

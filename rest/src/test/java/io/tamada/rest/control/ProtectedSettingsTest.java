@@ -32,7 +32,7 @@ public class ProtectedSettingsTest {
     }
 
     private static ObjectNode json(String text) {
-        return Objects.requireNonNull(Body.parse(text.replace('\'', '"')));
+        return Objects.requireNonNull(JsonBody.parse(text.replace('\'', '"')));
     }
 
     @ParameterizedTest

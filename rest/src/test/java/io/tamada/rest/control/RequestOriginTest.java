@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
-import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestServerSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,8 @@ class RequestOriginTest {
 
     @Test
     void withAuthenticationAnyHostNameIsAcceptedButNoOtherOrigin() {
-        RestSettings settings = settings(new RestSettings.Login("admin", "x"), Map.of());
+        RestServerSettings settings =
+                settings(new RestServerSettings.BasicAuth("admin", "x"), Map.of());
         String page = "http://a.example.org";
         assertThat(new RequestOrigin(page, null, "a.example.org", null).refusal(settings, MEMBERS))
                 .isNull();
@@ -72,9 +73,9 @@ class RequestOriginTest {
         assertThat(request.refusal(settings(null, Map.of(header, "*")), MEMBERS)).isNotNull();
     }
 
-    private static RestSettings settings(
-            RestSettings.@Nullable Login login, Map<String, String> headers) {
-        return new RestSettings(
+    private static RestServerSettings settings(
+            RestServerSettings.@Nullable BasicAuth login, Map<String, String> headers) {
+        return new RestServerSettings(
                 List.of(),
                 0,
                 null,

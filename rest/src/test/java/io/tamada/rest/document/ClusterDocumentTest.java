@@ -9,10 +9,10 @@ import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.rest.World;
+import io.tamada.rest.ApiFixture;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ClusterDocumentTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
 
     private JsonNode document() throws IOException {
         world.publish();
@@ -96,9 +96,9 @@ class ClusterDocumentTest {
     @Test
     void theLagOfEachStandbyIsToldInBytesAndSeconds() throws IOException {
         world.lag =
-                new ServerStatus.Lag(
+                new ServerStatus.ReplicationLag(
                         Duration.ofMillis(1), Duration.ofMillis(20), Duration.ofMillis(1500));
-        world.synchronous = new ServerStatus.Synchronous("node-b", ClientGate.SHUT, true);
+        world.synchronous = new ServerStatus.SyncStatus("node-b", ClientAdmission.SHUT, true);
         world.process = new ServerProcess.Answering(world.primaryStatus());
         JsonNode part = document().get("tamada");
         assertThat(part.get("client_gate_shut").booleanValue()).isTrue();

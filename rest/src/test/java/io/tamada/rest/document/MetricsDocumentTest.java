@@ -3,14 +3,14 @@ package io.tamada.rest.document;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
-import io.tamada.core.fencing.FencingStatus.State;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
+import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.rejoin.RejoinState;
-import io.tamada.rest.World;
+import io.tamada.rest.ApiFixture;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ class MetricsDocumentTest {
                             + " (-?[0-9]+(?:\\.[0-9]+)?)");
     private static final String OWN = "scope=\"demo\",name=\"node-a\"";
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
 
     /// Parses strictly: every sample belongs to the family announced just before it, no family
     /// and no sample comes twice, the text ends with a line feed.
@@ -152,8 +152,8 @@ class MetricsDocumentTest {
         assertThat(samples()).doesNotContainKey("tamada_guard_ready");
         world.fencing =
                 new FencingStatus(
-                        new Rung(Mode.AUTOMATIC, State.ARMED, null, null, 7, 1),
-                        Rung.unavailable(Mode.AUTOMATIC, "no device", world.now));
+                        new Layer(FencingMode.AUTOMATIC, LayerState.ARMED, null, null, 7, 1),
+                        Layer.unavailable(FencingMode.AUTOMATIC, "no device", world.now));
         world.publish();
         assertThat(samples())
                 .containsEntry("tamada_guard_ready", 1.0)

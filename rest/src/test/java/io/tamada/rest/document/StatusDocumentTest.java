@@ -7,17 +7,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.fencing.FencingStatus;
-import io.tamada.core.fencing.FencingStatus.Mode;
-import io.tamada.core.fencing.FencingStatus.Rung;
-import io.tamada.core.fencing.FencingStatus.State;
+import io.tamada.core.fencing.FencingStatus.FencingMode;
+import io.tamada.core.fencing.FencingStatus.Layer;
+import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.member.RejoinStep;
-import io.tamada.core.rejoin.Progress;
+import io.tamada.core.rejoin.ProgressWatch;
 import io.tamada.core.rejoin.RejoinState;
-import io.tamada.rest.World;
+import io.tamada.rest.ApiFixture;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts;
 import io.tamada.rest.health.HealthVerdict;
@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 class StatusDocumentTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
 
-    static StatusFacts facts(World world, long logQueueSize) {
+    static StatusFacts facts(ApiFixture world, long logQueueSize) {
         return new StatusFacts(
                 new DocumentHeader("demo", new MemberName("node-a"), world.tags, "0.1.0", "4.1.3"),
                 world.snapshots.latest(),
@@ -83,7 +83,7 @@ class StatusDocumentTest {
                                 + "\"sync_state\":\"async\",\"sync_priority\":0}]");
         assertThat(document.get("dcs_last_seen").longValue()).isEqualTo(1_767_323_045L);
         assertThat(document.get("database_system_identifier").textValue())
-                .isEqualTo(World.SYSTEM.value());
+                .isEqualTo(ApiFixture.SYSTEM.value());
         assertThat(document.get("patroni").toString())
                 .isEqualTo("{\"version\":\"4.1.3\",\"scope\":\"demo\",\"name\":\"node-a\"}");
         assertThat(document.has("cluster_unlocked")).isFalse();
@@ -142,7 +142,7 @@ class StatusDocumentTest {
         JsonNode document = document();
         assertThat(document.get("state").textValue()).isEqualTo("unknown");
         assertThat(document.has("xlog")).isFalse();
-        world.silent(MemberState.STOPPED);
+        world.unresponsive(MemberState.STOPPED);
         assertThat(document().get("state").textValue()).isEqualTo("stopped");
         assertThat(document().get("role").textValue()).isEqualTo("replica");
     }
@@ -154,7 +154,7 @@ class StatusDocumentTest {
         assertThat(document.get("role").textValue()).isEqualTo("uninitialized");
         assertThat(document.get("cluster_unlocked").booleanValue()).isTrue();
         assertThat(document.at("/tamada/unhealthy").textValue())
-                .isEqualTo(HealthVerdict.STARTING.sentence());
+                .isEqualTo(HealthVerdict.STARTING.message());
     }
 
     @Test
@@ -164,8 +164,8 @@ class StatusDocumentTest {
                 .isEqualTo("{\"mode\":\"off\",\"state\":\"off\"}");
         world.fencing =
                 new FencingStatus(
-                        new Rung(Mode.AUTOMATIC, State.FIRED, null, null, 7, 1),
-                        Rung.unavailable(Mode.AUTOMATIC, "no device", world.now));
+                        new Layer(FencingMode.AUTOMATIC, LayerState.FIRED, null, null, 7, 1),
+                        Layer.unavailable(FencingMode.AUTOMATIC, "no device", world.now));
         world.publish();
         assertThat(document().at("/tamada/guard").toString())
                 .isEqualTo(
@@ -178,7 +178,8 @@ class StatusDocumentTest {
     void aMemberThatMayNotLeadForWantOfFencingSaysSoInPatronisWord() throws IOException {
         world.fencing =
                 new FencingStatus(
-                        Rung.unavailable(Mode.REQUIRED, "it does not start", world.now), Rung.OFF);
+                        Layer.unavailable(FencingMode.REQUIRED, "it does not start", world.now),
+                        Layer.OFF);
         world.standby();
         assertThat(document().get("watchdog_failed").booleanValue()).isTrue();
     }
@@ -213,7 +214,8 @@ class StatusDocumentTest {
         world.rejoinState =
                 RejoinState.NONE
                         .withProgress(
-                                new Progress("a rewind", 1, world.now.minus(Duration.ofSeconds(7))),
+                                new ProgressWatch(
+                                        "a rewind", 1, world.now.minus(Duration.ofSeconds(7))),
                                 null)
                         .withNote(new RejoinNote(RejoinStep.REWIND, 2, "it was refused"));
         world.publish();

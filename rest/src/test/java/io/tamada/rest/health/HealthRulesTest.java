@@ -8,14 +8,14 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ClientAccess;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.ProbeBoard.Reading;
+import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
-import io.tamada.rest.World;
+import io.tamada.rest.ApiFixture;
 import io.tamada.rest.health.HealthFacts.LeaseCover;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthRulesTest {
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private final Monotonic startedAt = world.now;
 
     private HealthVerdict judge(HealthCheck check) {
@@ -80,7 +80,7 @@ class HealthRulesTest {
 
     @Test
     void aServerOnADeadDiskIsNotHealthyButASlowDiskIsNotDead() {
-        world.storage = new Storage(new Storage.Late(world.now), null, null);
+        world.storage = new Storage(new Storage.Stalled(world.now), null, null);
         world.primary();
         world.pass(Duration.ofSeconds(29));
         world.primary();
@@ -96,7 +96,8 @@ class HealthRulesTest {
     void aPrimaryFailsInTheInstantItsLeaseRunsOutAlthoughTheServerStillRuns() {
         world.primary();
         world.pass(Duration.ofSeconds(30).minusNanos(1));
-        world.probe.publish(new Reading(world.primaryStatus(), world.now, MemberState.RUNNING));
+        world.probe.publish(
+                new ProbeReading(world.primaryStatus(), world.now, MemberState.RUNNING));
         assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.HEALTHY);
         world.pass(Duration.ofNanos(1));
         assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.NOT_LEADER);
@@ -143,7 +144,7 @@ class HealthRulesTest {
     @Test
     void aServerThatServesClientsIsHealthyWhileTheAgentCannotQueryIt() {
         world.primary();
-        world.probe.publish(new Reading(null, world.now, MemberState.STARTING));
+        world.probe.publish(new ProbeReading(null, world.now, MemberState.STARTING));
         world.probe.publishAccess(
                 new ClientAccess(new ClientAccess.Serving(world.primaryStatus(), world.now), null));
         assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.HEALTHY);
@@ -164,9 +165,9 @@ class HealthRulesTest {
 
     @Test
     void aPrimaryWhoseGateIsShutAttractsNobody() {
-        world.synchronous = new ServerStatus.Synchronous("b", ClientGate.SHUT, true);
+        world.synchronous = new ServerStatus.SyncStatus("b", ClientAdmission.SHUT, true);
         world.primary();
-        assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.GATE_SHUT);
+        assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.CONNECTIONS_BLOCKED);
         assertThat(judge(HealthCheck.READ_ONLY)).isEqualTo(HealthVerdict.NOT_IN_RECOVERY);
     }
 
@@ -182,7 +183,8 @@ class HealthRulesTest {
     @Test
     void aServerThatIsBeingStoppedIsNotHealthyEvenIfItAnswered() {
         world.primary();
-        world.probe.publish(new Reading(world.primaryStatus(), world.now, MemberState.STOPPING));
+        world.probe.publish(
+                new ProbeReading(world.primaryStatus(), world.now, MemberState.STOPPING));
         assertThat(judge(HealthCheck.PRIMARY)).isEqualTo(HealthVerdict.NO_RECENT_ANSWER);
         assertThat(judge(HealthCheck.HEALTH)).isEqualTo(HealthVerdict.NO_RECENT_ANSWER);
     }
@@ -259,7 +261,7 @@ class HealthRulesTest {
 
     @Test
     void theLagOfAStandbyIsMeasuredAtWhatItHasReplayed() {
-        world.replayed = new Lsn(World.LEADER_LSN.value() - 1024);
+        world.replayed = new Lsn(ApiFixture.LEADER_LSN.value() - 1024);
         world.standby();
         assertThat(judge(HealthCheck.REPLICA, Map.of("lag", "1kB")))
                 .isEqualTo(HealthVerdict.HEALTHY);
@@ -276,7 +278,7 @@ class HealthRulesTest {
 
     @Test
     void aStandbyAheadOfTheLeadersLastWordDoesNotLag() {
-        world.replayed = new Lsn(World.LEADER_LSN.value() + 1_000_000);
+        world.replayed = new Lsn(ApiFixture.LEADER_LSN.value() + 1_000_000);
         world.standby();
         assertThat(judge(HealthCheck.REPLICA, Map.of("lag", "0"))).isEqualTo(HealthVerdict.HEALTHY);
     }
@@ -329,7 +331,8 @@ class HealthRulesTest {
     @ParameterizedTest
     @EnumSource(value = HealthCheck.class, mode = EnumSource.Mode.EXCLUDE, names = "LIVENESS")
     void beforeTheFirstRoundNothingIsHealthy(HealthCheck check) {
-        world.probe.publish(new Reading(world.primaryStatus(), world.now, MemberState.RUNNING));
+        world.probe.publish(
+                new ProbeReading(world.primaryStatus(), world.now, MemberState.RUNNING));
         world.deadline.extend(world.now.plus(Duration.ofSeconds(30)), world.timing());
         assertThat(judge(check)).isEqualTo(HealthVerdict.STARTING);
     }
@@ -361,10 +364,10 @@ class HealthRulesTest {
 
     @Test
     void readinessNeedsAStreamingStandbyWithinTheLimit() {
-        world.replayed = new Lsn(World.LEADER_LSN.value() - 1_048_576);
+        world.replayed = new Lsn(ApiFixture.LEADER_LSN.value() - 1_048_576);
         world.standby();
         assertThat(judge(HealthCheck.READINESS)).isEqualTo(HealthVerdict.HEALTHY);
-        world.replayed = new Lsn(World.LEADER_LSN.value() - 1_048_577);
+        world.replayed = new Lsn(ApiFixture.LEADER_LSN.value() - 1_048_577);
         world.standby();
         assertThat(judge(HealthCheck.READINESS)).isEqualTo(HealthVerdict.LAGGING);
         assertThat(judge(HealthCheck.READINESS, Map.of("lag", "2MB")))

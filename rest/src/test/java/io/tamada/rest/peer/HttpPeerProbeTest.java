@@ -90,20 +90,20 @@ class HttpPeerProbeTest {
         Thread.sleep(Duration.ofMinutes(5));
     }
 
-    private PeerReport ask(Duration timeout, Behaviour behaviour) throws IOException {
-        return probe.ask(List.of(peer("b", behaviour)), timeout).getFirst();
+    private PeerReport query(Duration timeout, Behaviour behaviour) throws IOException {
+        return probe.query(List.of(peer("b", behaviour)), timeout).getFirst();
     }
 
     private void unreachable(Duration timeout, String reason, Behaviour behaviour)
             throws IOException {
-        assertThat(ask(timeout, behaviour))
+        assertThat(query(timeout, behaviour))
                 .isEqualTo(new PeerReport.Unreachable(new MemberName("b"), reason));
     }
 
     @Test
     void aPatroniStandbyOfTheThirdVersionIsUnderstood() throws IOException {
         PeerReport report =
-                ask(
+                query(
                         AMPLE,
                         answers(
                                 HEAD
@@ -131,7 +131,7 @@ class HttpPeerProbeTest {
     })
     void whatAPeerReachesWhileItReplaysItsOwnWalIsKnownToBeLess(String xlog) throws IOException {
         PeerReport report =
-                ask(
+                query(
                         AMPLE,
                         answers(
                                 HEAD
@@ -148,7 +148,7 @@ class HttpPeerProbeTest {
     void onlyWhoHasLookedIsBelievedThatItHasNoData(String state, boolean believed)
             throws IOException {
         PeerReport report =
-                ask(
+                query(
                         AMPLE,
                         answers(
                                 HEAD
@@ -169,7 +169,7 @@ class HttpPeerProbeTest {
             throws IOException {
         String body =
                 "{\"state\":\"" + state + "\",\"role\":\"" + role + "\",\"wal\":{\"location\":5}}";
-        PeerReport report = ask(AMPLE, answers(HEAD + body));
+        PeerReport report = query(AMPLE, answers(HEAD + body));
         assertThat(((PeerReport.Answered) report).runsAsPrimary()).isEqualTo(runs);
         assertThat(((PeerReport.Answered) report).position()).isEqualTo(new Lsn(5));
         assertThat(((PeerReport.Answered) report).timeline()).isNull();
@@ -179,7 +179,7 @@ class HttpPeerProbeTest {
     void anAnswerWithALengthIsTakenBeforeTheConnectionEnds() throws IOException {
         long before = System.nanoTime();
         PeerReport report =
-                ask(
+                query(
                         Duration.ofMinutes(1),
                         client -> {
                             assertThat(readRequest(client)).startsWith("GET /patroni HTTP/1.1\r\n");
@@ -206,7 +206,7 @@ class HttpPeerProbeTest {
                         peer("fast", answers(HEAD + body)),
                         member("closed", "http://127.0.0.1:1/patroni"));
         long before = System.nanoTime();
-        List<PeerReport> reports = probe.ask(members, SHORT);
+        List<PeerReport> reports = probe.query(members, SHORT);
         long tookMillis = (System.nanoTime() - before) / 1_000_000;
         assertThat(reports.get(0))
                 .isEqualTo(
@@ -278,10 +278,10 @@ class HttpPeerProbeTest {
 
     @Test
     void anUnusableUrlAsksNobody() {
-        assertThat(probe.ask(List.of(member("b", "gopher://x/")), AMPLE).getFirst())
+        assertThat(probe.query(List.of(member("b", "gopher://x/")), AMPLE).getFirst())
                 .isEqualTo(
                         new PeerReport.Unreachable(
                                 new MemberName("b"), "its API URL cannot be used: gopher://x/"));
-        assertThat(probe.ask(List.of(), AMPLE)).isEmpty();
+        assertThat(probe.query(List.of(), AMPLE)).isEmpty();
     }
 }

@@ -33,13 +33,13 @@ class PatroniComparisonTest {
     void whatIsAskedAndTypedIsAnsweredAsByPatroniButForWhatIsListed() throws Exception {
         assumeTrue(Files.exists(AgentProgram.patroniPath()), "no patroni is installed");
         int major = AgentProgram.patroniMajor();
-        Side patroni = side(AgentProgram.patroni(), Operator.patronictl());
-        Side tamada = side(AgentProgram.tamada(), Operator.patronictl());
-        Side ownCommands = side(AgentProgram.tamada(), Operator.tamada());
+        Side patroni = side(AgentProgram.patroni(), OperatorProgram.patronictl());
+        Side tamada = side(AgentProgram.tamada(), OperatorProgram.patronictl());
+        Side ownCommands = side(AgentProgram.tamada(), OperatorProgram.tamada());
 
         boolean whole = Boolean.getBoolean("tamada.faults");
-        List<Step> script = new ArrayList<>(Requests.script(whole, major >= 4));
-        script.addAll(Commands.script(whole));
+        List<Step> script = new ArrayList<>(RequestScript.script(whole, major >= 4));
+        script.addAll(CommandScript.script(whole));
         Files.createDirectories(REPORTS);
         try {
             runAll(script, List.of(patroni, tamada, ownCommands));
@@ -68,7 +68,7 @@ class PatroniComparisonTest {
         }
     }
 
-    private static Side side(AgentProgram program, Operator operator) {
+    private static Side side(AgentProgram program, OperatorProgram operator) {
         return new Side(
                 CLUSTERS.planned(
                         ClusterPlan.threeNodes()

@@ -30,11 +30,11 @@ final class Script {
         return this;
     }
 
-    Script ask(String node, String method, String target, @Nullable String body) {
-        return ask(node, method, target, body, Map.of());
+    Script query(String node, String method, String target, @Nullable String body) {
+        return query(node, method, target, body, Map.of());
     }
 
-    Script ask(
+    Script query(
             String node,
             String method,
             String target,

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.Rest;
-import io.tamada.chaos.cluster.Signals;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,18 +30,18 @@ final class Side {
     static final String ORIGINAL_CONFIG = "{original}";
 
     private static final Duration BACK = Duration.ofSeconds(60);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TestCluster cluster;
-    private final Operator operator;
+    private final OperatorProgram operator;
     private final Names names;
     private final SequencedMap<String, Seen> seen = new LinkedHashMap<>();
     private final Map<String, Long> postmasters = new LinkedHashMap<>();
     private final StringBuilder times = new StringBuilder();
     private String originalConfig = "";
 
-    Side(TestCluster cluster, Operator operator) {
+    Side(TestCluster cluster, OperatorProgram operator) {
         this.cluster = cluster;
         this.operator = operator;
         this.names = new Names(cluster);
@@ -63,7 +63,7 @@ final class Side {
         for (Step step : script) {
             long began = System.nanoTime();
             switch (step) {
-                case Step.Request request -> record(request.name(), ask(request));
+                case Step.Request request -> record(request.name(), query(request));
                 case Step.Command command -> record(command.name(), type(command));
                 case Step.Then(var act) -> act.accept(this);
             }
@@ -98,10 +98,10 @@ final class Side {
         }
     }
 
-    private Seen ask(Step.Request request) {
+    private Seen query(Step.Request request) {
         String body = request.body();
-        Wire.Answer answer =
-                Wire.send(
+        RawHttp.RawResponse answer =
+                RawHttp.send(
                         cluster.node(request.node()).restPort(),
                         request.method(),
                         request.target(),
@@ -110,7 +110,7 @@ final class Side {
         return new Seen(Integer.toString(answer.status()), answer.type(), lines(request, answer));
     }
 
-    private List<String> lines(Step.Request request, Wire.Answer answer) {
+    private List<String> lines(Step.Request request, RawHttp.RawResponse answer) {
         String body = answer.body();
         if (body.startsWith("<!DOCTYPE")) {
             return List.of("an error page");
@@ -131,21 +131,21 @@ final class Side {
     }
 
     private Seen type(Step.Command command) {
-        Operator.Outcome outcome =
+        OperatorProgram.CommandOutput result =
                 operator.run(
                         cluster.directory(),
                         cluster.node("node1").configFile(),
                         command.words(),
                         command.input());
         List<String> lines = new ArrayList<>();
-        for (String line : names.replaceIn(outcome.output()).stripTrailing().lines().toList()) {
+        for (String line : names.replaceIn(result.output()).stripTrailing().lines().toList()) {
             lines.add(line.stripTrailing());
             if (line.contains(" Successfully ")) {
                 // The table below it shows some moment of the change.
                 break;
             }
         }
-        return new Seen(Integer.toString(outcome.exitCode()), "", Tables.cells(lines));
+        return new Seen(Integer.toString(result.exitCode()), "", Tables.cells(lines));
     }
 
     /// Waits until nothing is under way: one leads, the other streams from it, and the store
@@ -234,7 +234,7 @@ final class Side {
                     "%s to answer %s %s with %d".formatted(node, method, path, status),
                     BACK,
                     () -> {
-                        Await.pause(BETWEEN_LOOKS);
+                        Await.pause(POLL_INTERVAL);
                         return Rest.command(node.restPort(), method, path, "").status() == status;
                     },
                     () -> Rest.command(node.restPort(), method, path, "").toString());
@@ -248,8 +248,8 @@ final class Side {
                     "/config of %s %s %s".formatted(node, there ? "with" : "without", text),
                     BACK,
                     () -> {
-                        Await.pause(BETWEEN_LOOKS);
-                        Rest.Answer answer = node.rest("/config");
+                        Await.pause(POLL_INTERVAL);
+                        Rest.RestResponse answer = node.rest("/config");
                         return answer.status() == 200 && answer.body().contains(text) == there;
                     },
                     () -> node.rest("/config").body());
@@ -262,7 +262,7 @@ final class Side {
                 "%s to answer %s with %d".formatted(node, path, status),
                 BACK,
                 () -> {
-                    Await.pause(BETWEEN_LOOKS);
+                    Await.pause(POLL_INTERVAL);
                     return cluster.node(node).rest(path).status() == status;
                 },
                 () -> cluster.node(node).rest(path).toString());
@@ -285,8 +285,8 @@ final class Side {
                 "%s to show %s%s in %s".formatted(node, there ? "" : "no ", pattern, path),
                 BACK,
                 () -> {
-                    Await.pause(BETWEEN_LOOKS);
-                    Rest.Answer answer = cluster.node(node).rest(path);
+                    Await.pause(POLL_INTERVAL);
+                    Rest.RestResponse answer = cluster.node(node).rest(path);
                     return answer.status() != 0 && wanted.matcher(answer.body()).find() == there;
                 },
                 () -> cluster.node(node).rest(path).toString());
@@ -308,7 +308,7 @@ final class Side {
     void reconfigure(UnaryOperator<String> edit) {
         for (TestNode node : cluster.nodes()) {
             node.editConfig(edit);
-            node.agent().signal(Signals.HUP);
+            node.agent().signal(TestSignal.HUP);
         }
     }
 
@@ -331,7 +331,7 @@ final class Side {
                                     "PUT",
                                     "/config",
                                     originalConfig);
-                    Await.pause(BETWEEN_LOOKS);
+                    Await.pause(POLL_INTERVAL);
                     return json(store().get("config")).equals(original);
                 },
                 () -> String.valueOf(store().get("config")));
@@ -340,7 +340,7 @@ final class Side {
                     node + " to show it",
                     BACK,
                     () -> {
-                        Await.pause(BETWEEN_LOOKS);
+                        Await.pause(POLL_INTERVAL);
                         return node.rest("/config").json().equals(original);
                     },
                     () -> node.rest("/config").body());
@@ -354,7 +354,7 @@ final class Side {
                     "%s of %s to be %s".formatted(name, node, value),
                     BACK,
                     () -> {
-                        Await.pause(BETWEEN_LOOKS);
+                        Await.pause(POLL_INTERVAL);
                         return Sql.peek(node.postgresPort(), "SHOW " + name).equals(value);
                     },
                     () -> Sql.peek(node.postgresPort(), "SHOW " + name));
@@ -371,7 +371,7 @@ final class Side {
                 what,
                 BACK,
                 () -> {
-                    Await.pause(BETWEEN_LOOKS);
+                    Await.pause(POLL_INTERVAL);
                     return why.apply(store()).isEmpty();
                 },
                 () -> why.apply(store()));

@@ -14,36 +14,36 @@ public final class Diagnosis {
     }
 
     /// @param about the subject of the finding.
-    /// @param cure what the operator should do; empty if there is nothing to do.
-    public record Finding(Grade grade, String about, String text, String cure) {
+    /// @param hint what the operator should do; empty if there is nothing to do.
+    public record DoctorFinding(Grade grade, String about, String text, String hint) {
 
         public String line() {
             return "%-4s  %s: %s%s\n"
-                    .formatted(grade, about, text, cure.isEmpty() ? "" : "; " + cure);
+                    .formatted(grade, about, text, hint.isEmpty() ? "" : "; " + hint);
         }
     }
 
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<DoctorFinding> findings = new ArrayList<>();
 
     public void ok(String about, String text) {
-        add(new Finding(Grade.OK, about, text, ""));
+        add(new DoctorFinding(Grade.OK, about, text, ""));
     }
 
     /// @param hint what the operator should do.
     public void warn(String about, String text, String hint) {
-        add(new Finding(Grade.WARN, about, text, hint));
+        add(new DoctorFinding(Grade.WARN, about, text, hint));
     }
 
     /// @param hint what the operator should do.
     public void fail(String about, String text, String hint) {
-        add(new Finding(Grade.FAIL, about, text, hint));
+        add(new DoctorFinding(Grade.FAIL, about, text, hint));
     }
 
-    public void add(Finding finding) {
+    public void add(DoctorFinding finding) {
         findings.add(finding);
     }
 
-    public List<Finding> findings() {
+    public List<DoctorFinding> findings() {
         return List.copyOf(findings);
     }
 

@@ -5,8 +5,8 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
-import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.RestSettings;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ public interface FeatureContext {
     AgentSettings settings();
 
     /// The effective settings of the REST API, with the credentials that other members expect.
-    RestSettings restSettings();
+    RestServerSettings restSettings();
 
     /// The result of the latest cycle of the HA loop; null before the first cycle.
     @Nullable Snapshot snapshot();
@@ -35,7 +35,7 @@ public interface FeatureContext {
     LocalInstance server();
 
     /// The HTTP client, configured with the TLS settings for requests to other members.
-    WebQuestions http();
+    WebRequests http();
 
     /// The connection to etcd that the features share. The HA loop has its own, so a feature cannot
     /// delay a renewal of the lease. It is null until the agent has connected, which happens before

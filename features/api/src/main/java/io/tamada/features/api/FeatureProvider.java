@@ -1,6 +1,6 @@
 package io.tamada.features.api;
 
-import io.tamada.command.StoreOptions;
+import io.tamada.command.DcsOptions;
 import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 
@@ -32,5 +32,5 @@ public interface FeatureProvider {
     /// Runs in `tamada doctor`, for checks that compare members or must work when an agent is down.
     /// A check of one member belongs in [Feature#check].
     default void checkCluster(DoctorContext cluster, Diagnosis diagnosis)
-            throws StoreOptions.Failure {}
+            throws DcsOptions.CommandException {}
 }

@@ -3,14 +3,14 @@ package io.tamada.features.api;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 
 /// Gives a feature access to the PostgreSQL server of this member. Only the HA loop starts, stops
 /// and promotes the server; a feature requests these actions through the REST API.
 ///
 /// @param sessions opens SQL connections.
 public record LocalInstance(
-        PostgresSettings settings, Sessions sessions, InstanceProcesses processes) {
+        InstanceSettings settings, Sessions sessions, InstanceProcesses processes) {
 
     public static LocalInstance of(LinuxPostgresControl postgres) {
         return new LocalInstance(postgres.settings(), postgres.sessions(), postgres.processes());

@@ -31,5 +31,5 @@ public interface PlannedStopHook {
     /// Describes what clients have noticed of a planned stop of this member's server. The text is
     /// appended to the response to the operator, so each line begins with a line break. It is empty
     /// if no pause was requested within this time.
-    String describeStop(Member stopped, Duration within) throws Exception;
+    String describeStop(Member stopped, Duration timeout) throws Exception;
 }

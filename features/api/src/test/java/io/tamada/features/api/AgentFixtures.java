@@ -6,7 +6,7 @@ import io.tamada.config.SettingsResult;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -46,7 +46,7 @@ public final class AgentFixtures {
     }
 
     public static PooledServer pooledServer(Supplier<AgentSettings> settings) {
-        PostgresSettings postgres = SettingsMapping.postgres(settings, Path.of("/nonexistent"));
+        InstanceSettings postgres = SettingsMapping.postgres(settings, Path.of("/nonexistent"));
         return new PooledServer(postgres, new Sessions(postgres));
     }
 

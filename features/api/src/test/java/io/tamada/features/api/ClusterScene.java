@@ -17,8 +17,8 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
@@ -49,7 +49,7 @@ public final class ClusterScene implements TimeSource {
     public @Nullable String storeFailure;
     public LocalPostgres postgres =
             new LocalPostgres(
-                    new DataDirectory.Empty(), new ServerProcess.Down(), new Operation.None());
+                    new DataDirectory.Empty(), new ServerProcess.Down(), new ServerTask.None());
     private Monotonic now = new Monotonic(0);
 
     public static Member standby(String name) {
@@ -127,7 +127,7 @@ public final class ClusterScene implements TimeSource {
                 now,
                 storeFailure,
                 config,
-                config.timing(ClusterConfig.MemberKinds.ONLY_TAMADAS),
+                config.timing(ClusterConfig.MemberKinds.TAMADA_ONLY),
                 lease,
                 postgres,
                 FencingStatus.OFF,

@@ -13,14 +13,14 @@ import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.observability.events.ClusterEvent;
-import io.tamada.features.observability.events.EventKeeper;
+import io.tamada.features.observability.events.EventRecorder;
 import io.tamada.features.observability.events.EventSource;
 import io.tamada.features.observability.events.HistoryPublisher;
 import io.tamada.features.observability.events.LeaderTerms;
-import io.tamada.features.observability.journal.Cause;
-import io.tamada.features.observability.journal.Event;
+import io.tamada.features.observability.journal.IncidentCause;
 import io.tamada.features.observability.journal.Incidents;
 import io.tamada.features.observability.journal.Journal;
+import io.tamada.features.observability.journal.JournalEntry;
 import io.tamada.features.observability.journal.SnapshotEvents;
 import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.features.observability.monitoring.Meters;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes the agent's snapshots and events to the local journal and to the history in etcd.
 public final class Observability implements Feature, ClusterEventRecorder, EventSource {
 
-    private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
+    private static final Duration MAX_SLEEP = Duration.ofMinutes(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration JOURNAL_EXIT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ETCD_EXIT_TIMEOUT = Duration.ofSeconds(3);
@@ -46,7 +46,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
     private final SnapshotEvents detector = new SnapshotEvents();
     private final Journal journal;
     private final Incidents incidents;
-    private final EventKeeper events;
+    private final EventRecorder events;
     private final AgentMonitoring monitoring;
 
     /// Null until the agent has connected to etcd.
@@ -62,7 +62,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         this.journal = new Journal(context.stateDirectory(), journalWaker::wake);
         this.incidents = new Incidents(journal::add, context.clock(), context.http());
         this.events =
-                new EventKeeper(
+                new EventRecorder(
                         context::settings,
                         this::delivered,
                         task -> context.threads().start("webhook", task::run),
@@ -106,7 +106,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
                         thread,
                         Duration.ZERO,
                         () -> {
-                            boolean _ = waker.sleep(LONGEST_SLEEP);
+                            boolean _ = waker.sleep(MAX_SLEEP);
                             write.run();
                         });
     }
@@ -120,7 +120,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
     @Override
     public void observe(Snapshot snapshot) {
         Instant at = timeOf(snapshot);
-        detector.news(snapshot, at).forEach(journal::add);
+        detector.changes(snapshot, at).forEach(journal::add);
         incidents.observed(snapshot);
         HistoryPublisher connected = publisher;
         if (connected != null) {
@@ -146,7 +146,9 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         switch (event) {
             case AgentEvent.AgentStarted(boolean nodeSurvived) -> {
                 if (journal.isBrokenOff()) {
-                    incidents.note(nodeSurvived ? Cause.AGENT_KILLED : Cause.NODE_DIED, "");
+                    incidents.note(
+                            nodeSurvived ? IncidentCause.AGENT_KILLED : IncidentCause.NODE_DIED,
+                            "");
                 }
                 addAgentEntry("started");
             }
@@ -161,17 +163,20 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
             case AgentEvent.StoreRead(Duration latency) -> incidents.readIn(latency);
             case AgentEvent.StepFailed(Instant at, String step, String reason) ->
                     journal.add(
-                            new Event(
+                            new JournalEntry(
                                     at,
-                                    Event.Kind.FAILURE,
+                                    JournalEntry.EntryKind.FAILURE,
                                     Map.of("step", step, "reason", reason)));
             case AgentEvent.GuardFenced(Instant at, Duration lateness) -> {
-                incidents.guardStruck(lateness);
+                incidents.guardFired(lateness);
                 journal.add(
-                        new Event(at, Event.Kind.GUARD, Map.of("what", LeaderTerms.GUARD_STRUCK)));
+                        new JournalEntry(
+                                at,
+                                JournalEntry.EntryKind.GUARD,
+                                Map.of("what", LeaderTerms.GUARD_FIRED)));
                 HistoryPublisher connected = publisher;
                 if (connected != null) {
-                    connected.guardStruck(at);
+                    connected.guardFired(at);
                 }
             }
             case AgentEvent.CommandReceived(var author) -> {
@@ -213,8 +218,10 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
     private void addAgentEntry(String what) {
         String version = context.restSettings().productVersion();
         journal.add(
-                new Event(
-                        Instant.now(), Event.Kind.AGENT, Map.of("what", what, "version", version)));
+                new JournalEntry(
+                        Instant.now(),
+                        JournalEntry.EntryKind.AGENT,
+                        Map.of("what", what, "version", version)));
     }
 
     /// The last writes run concurrently, so that neither a disk nor etcd can hold up the other.
@@ -244,7 +251,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         return events.isCurrent();
     }
 
-    public EventKeeper events() {
+    public EventRecorder events() {
         return events;
     }
 

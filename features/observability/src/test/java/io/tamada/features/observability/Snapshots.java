@@ -12,8 +12,8 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -38,8 +38,8 @@ public final class Snapshots {
             LeaderLease lease,
             RuleId rule,
             String because,
-            Operation operation) {
-        return of(leader, null, lease, rule, because, operation);
+            ServerTask task) {
+        return of(leader, null, lease, rule, because, task);
     }
 
     /// Of a store with this dynamic configuration.
@@ -50,7 +50,7 @@ public final class Snapshots {
                 lease,
                 RuleId.LEADER_STEADY,
                 "",
-                new Operation.None());
+                new ServerTask.None());
     }
 
     private static Snapshot of(
@@ -59,7 +59,7 @@ public final class Snapshots {
             LeaderLease lease,
             RuleId rule,
             String because,
-            Operation operation) {
+            ServerTask task) {
         ClusterView empty = ClusterView.EMPTY;
         ClusterView view =
                 empty.with()
@@ -82,7 +82,7 @@ public final class Snapshots {
                 new LeaseTiming(
                         Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(10)),
                 lease,
-                new LocalPostgres(new DataDirectory.Empty(), new ServerProcess.Down(), operation),
+                new LocalPostgres(new DataDirectory.Empty(), new ServerProcess.Down(), task),
                 FencingStatus.OFF,
                 new Decision(rule, because, List.of(), Duration.ZERO),
                 null,

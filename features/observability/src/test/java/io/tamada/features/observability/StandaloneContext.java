@@ -12,8 +12,8 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
-import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.RestSettings;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class StandaloneContext implements FeatureContext, FeatureThreads, 
     }
 
     @Override
-    public RestSettings restSettings() {
+    public RestServerSettings restSettings() {
         return SettingsMapping.rest(settings, "1.2.3");
     }
 
@@ -68,8 +68,8 @@ public final class StandaloneContext implements FeatureContext, FeatureThreads, 
     }
 
     @Override
-    public WebQuestions http() {
-        return new WebQuestions();
+    public WebRequests http() {
+        return new WebRequests();
     }
 
     @Override

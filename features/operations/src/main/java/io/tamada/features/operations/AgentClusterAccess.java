@@ -7,8 +7,8 @@ import io.tamada.dcs.PatroniControlStore;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.operations.restart.ClusterAccess;
 import io.tamada.platform.http.PeerRequest;
-import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.RestSettings;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.RestServerSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,7 @@ final class AgentClusterAccess implements ClusterAccess {
 
     @Override
     public @Nullable ClusterView view() {
-        return store.read(ETCD_TIMEOUT) instanceof ControlStore.Sight.Seen seen
+        return store.read(ETCD_TIMEOUT) instanceof ControlStore.ClusterReadResult.Seen seen
                 ? seen.view()
                 : null;
     }
@@ -47,7 +47,8 @@ final class AgentClusterAccess implements ClusterAccess {
             @Nullable String body,
             String actor,
             Duration timeout) {
-        RestSettings.Login login = method.equals("GET") ? null : context.restSettings().login();
+        RestServerSettings.BasicAuth login =
+                method.equals("GET") ? null : context.restSettings().login();
         var request =
                 new PeerRequest(
                         method,
@@ -57,11 +58,11 @@ final class AgentClusterAccess implements ClusterAccess {
                         actor.isEmpty() ? null : actor);
         return context.http().send(members, request, timeout).stream()
                 .map(
-                        outcome ->
-                                switch (outcome) {
-                                    case WebQuestions.Outcome.Said(int status, String text) ->
+                        result ->
+                                switch (result) {
+                                    case WebRequests.WebResult.Responded(int status, String text) ->
                                             new MemberResponse(status, text);
-                                    case WebQuestions.Outcome.Nothing(String reason) ->
+                                    case WebRequests.WebResult.NoResponse(String reason) ->
                                             new MemberResponse(0, reason);
                                 })
                 .toList();

@@ -87,7 +87,7 @@ final class OperationChecks {
                 : null;
     }
 
-    private static String clause(@Nullable String sentence) {
-        return sentence == null ? "no reason was recorded" : sentence.replaceFirst("\\.$", "");
+    private static String clause(@Nullable String message) {
+        return message == null ? "no reason was recorded" : message.replaceFirst("\\.$", "");
     }
 }

@@ -2,13 +2,13 @@ package io.tamada.features.operations;
 
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.EtcdKv.GrantAnswer;
-import io.tamada.dcs.kv.EtcdKv.KeepAliveAnswer;
+import io.tamada.dcs.kv.EtcdKv.GrantResult;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.LeaseRenewal;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -43,27 +43,27 @@ public final class MemoryEtcd implements EtcdKv {
     }
 
     @Override
-    public synchronized KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
+    public synchronized KvResult<RangeResult> range(KeyRange range, Duration timeout) {
         requests++;
-        return new KvReply.Answered<>(new RangeAnswer(header(), get(range)));
+        return new KvResult.Answered<>(new RangeResult(header(), get(range)));
     }
 
     @Override
-    public synchronized KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+    public synchronized KvResult<TxnResult> txn(Txn txn, Duration timeout) {
         requests++;
         if (txn.then().stream().allMatch(Op.Get.class::isInstance)) {
-            return new KvReply.Answered<>(apply(txn));
+            return new KvResult.Answered<>(apply(txn));
         }
         aroundWrite.run();
         revision++;
-        TxnAnswer answer = apply(txn);
+        TxnResult answer = apply(txn);
         aroundWrite.run();
-        return new KvReply.Answered<>(answer);
+        return new KvResult.Answered<>(answer);
     }
 
-    private TxnAnswer apply(Txn txn) {
+    private TxnResult apply(Txn txn) {
         boolean holds = txn.compares().stream().allMatch(this::holds);
-        return new TxnAnswer(
+        return new TxnResult(
                 header(),
                 holds,
                 (holds ? txn.then() : txn.otherwise()).stream().map(this::apply).toList());
@@ -112,16 +112,15 @@ public final class MemoryEtcd implements EtcdKv {
     }
 
     @Override
-    public synchronized KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+    public synchronized KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
         leases.add(++lastLease);
-        return new KvReply.Answered<>(new GrantAnswer(header(), lastLease, ttlSeconds));
+        return new KvResult.Answered<>(new GrantResult(header(), lastLease, ttlSeconds));
     }
 
     @Override
-    public synchronized KvReply<KeepAliveAnswer> leaseKeepAliveOnce(
-            long leaseId, Duration timeout) {
-        return new KvReply.Answered<>(
-                new KeepAliveAnswer(header(), leases.contains(leaseId) ? 1 : 0));
+    public synchronized KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+        return new KvResult.Answered<>(
+                new LeaseRenewal(header(), leases.contains(leaseId) ? 1 : 0));
     }
 
     private Header header() {

@@ -21,7 +21,7 @@ record CancelPeers(int ownId, SortedMap<Integer, HostPort> addresses) {
 
     static final CancelPeers NONE = new CancelPeers(0, new TreeMap<>());
 
-    private static final int LARGEST_ID = 16_383;
+    private static final int MAX_ID = 16_383;
 
     /// A member whose key has expired stays in the list, so that its failure causes no reload.
     CancelPeers updated(List<Member> members, MemberName self, PoolerAccess access) {
@@ -52,9 +52,9 @@ record CancelPeers(int ownId, SortedMap<Integer, HostPort> addresses) {
                         .distinct()
                         .sorted()
                         .toList()) {
-            int id = Math.floorMod(name.value().hashCode(), LARGEST_ID) + 1;
+            int id = Math.floorMod(name.value().hashCode(), MAX_ID) + 1;
             while (ids.containsValue(id)) {
-                id = id % LARGEST_ID + 1;
+                id = id % MAX_ID + 1;
             }
             ids.put(name, id);
         }

@@ -1,6 +1,6 @@
 package io.tamada.features.pooler;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.postgres.pooler.ServerLoad;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ final class ConnectionBudget {
     /// This many pools can start at the same moment without exceeding the budget.
     private static final int STARTING_POOLS = 20;
 
-    private static final int SMALLEST_STARTING_SIZE = 2;
+    private static final int MIN_STARTING_SIZE = 2;
 
     /// A pool with waiting clients never has an idle connection, so only `server_lifetime` can
     /// shrink it.
@@ -29,7 +29,7 @@ final class ConnectionBudget {
 
     /// @param poolers how many poolers may open connections to the server at the same time.
     static PoolLimits limits(
-            PoolingSettings settings, List<PoolUsage> pools, ServerLoad load, int poolers) {
+            ClusterPoolingSettings settings, List<PoolUsage> pools, ServerLoad load, int poolers) {
         int own = pools.stream().mapToInt(PoolUsage::slots).sum();
         int share = (int) (SHARE * (load.free() + Math.min(own, load.used())));
         // All poolers see the same free slots, so each claims only its part of them at a time.
@@ -45,7 +45,7 @@ final class ConnectionBudget {
         // refuses a login, PgBouncer rejects the clients of a pool that has no connection.
         int ramp =
                 Math.max(
-                        Math.max(SMALLEST_STARTING_SIZE, budget / STARTING_POOLS),
+                        Math.max(MIN_STARTING_SIZE, budget / STARTING_POOLS),
                         2 * largest(pools, PoolUsage::slots));
         // Idle connections count until they are closed.
         int fitting =

@@ -23,9 +23,9 @@ final class FailingLogins {
     static final Duration SHORT_WAIT_TIMEOUT = Duration.ofSeconds(3);
     private static final int HARMLESS_WAIT_SECONDS = 1;
 
-    private record Key(String database, String user) {}
+    private record PoolKey(String database, String user) {}
 
-    private final Map<Key, Monotonic> failingSince = new HashMap<>();
+    private final Map<PoolKey, Monotonic> failingSince = new HashMap<>();
     private boolean reported;
 
     /// Call this while clients have another reason to wait.
@@ -35,12 +35,12 @@ final class FailingLogins {
 
     /// Returns the `query_wait_timeout` to apply until the next call.
     Duration waitTimeout(List<PoolUsage> pools, Monotonic now) {
-        Map<Key, Monotonic> before = Map.copyOf(failingSince);
+        Map<PoolKey, Monotonic> before = Map.copyOf(failingSince);
         failingSince.clear();
-        Key failed = null;
+        PoolKey failed = null;
         boolean othersWait = false;
         for (PoolUsage pool : pools) {
-            Key key = new Key(pool.database(), pool.user());
+            PoolKey key = new PoolKey(pool.database(), pool.user());
             Monotonic since = before.getOrDefault(key, now);
             if (pool.waiting() > 0
                     && pool.connected() == 0

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///     and older Tamada releases.
 record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus status) {
 
-    static List<MemberPooler> ask(MemberApi api, List<Member> members) {
+    static List<MemberPooler> query(MemberApi api, List<Member> members) {
         return members.stream()
                 .flatMap(
                         member ->
@@ -63,14 +63,14 @@ record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus sta
     }
 
     String name() {
-        return member.name() + " " + access.word() + " pooler";
+        return member.name() + " " + access.label() + " pooler";
     }
 
-    boolean isIn(PoolStatus.State state) {
+    boolean isIn(PoolStatus.PoolState state) {
         return status != null && status.state() == state && status.trouble().isEmpty();
     }
 
-    String trouble() {
+    String problem() {
         return status == null ? "its agent does not answer, or knows no poolers" : status.trouble();
     }
 

@@ -12,7 +12,7 @@ import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.pooler.ServerWatch;
 import io.tamada.postgres.server.Sessions;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.FeatureHealthChecks.PublishedHealth;
 import java.io.IOException;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 final class NodePoolers {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodePoolers.class);
-    private static final Duration AT_REST = Duration.ofSeconds(5);
-    private static final Duration IN_TROUBLE = Duration.ofMillis(200);
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final Path directory;
     private final TimeSource clock;
@@ -44,12 +44,12 @@ final class NodePoolers {
     private final Waker setupWaker = new Waker();
     private final List<Follower> followers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private volatile @Nullable Snapshot turn;
+    private volatile @Nullable Snapshot snapshot;
 
     NodePoolers(
             Supplier<AgentSettings> settings,
             PooledServer server,
-            PoolerSetup.LocalServer local,
+            PoolerSetup.PooledInstance local,
             TimeSource clock,
             FeatureThreads background,
             FeatureHealthChecks healthChecks) {
@@ -73,10 +73,10 @@ final class NodePoolers {
     }
 
     private void follow(Snapshot now) {
-        boolean isNew = turn == null || !turn.config().equals(now.config());
+        boolean isNew = snapshot == null || !snapshot.config().equals(now.config());
         boolean mayRun =
-                now.config().pooling().enabled() || (turn == null && Files.exists(directory));
-        turn = now;
+                now.config().pooling().enabled() || (snapshot == null && Files.exists(directory));
+        snapshot = now;
         if (threads.isEmpty() && mayRun) {
             threads.add(background.repeat("pooler-setup", Duration.ZERO, this::refreshSetup));
             followers.forEach(follower -> threads.add(background.start("pooler", follower::run)));
@@ -89,10 +89,10 @@ final class NodePoolers {
 
     private void refreshSetup() throws InterruptedException {
         try {
-            setup.refresh(Objects.requireNonNull(turn));
+            setup.refresh(Objects.requireNonNull(snapshot));
         } finally {
             wake();
-            var _ = setupWaker.sleep(PoolerSetup.AGAIN_AFTER);
+            var _ = setupWaker.sleep(PoolerSetup.REFRESH_INTERVAL);
         }
     }
 
@@ -126,9 +126,9 @@ final class NodePoolers {
     void stop() throws InterruptedException {
         for (Thread thread : threads) {
             thread.interrupt();
-            var _ = thread.join(IN_TROUBLE);
+            var _ = thread.join(RETRY_INTERVAL);
         }
-        followers.forEach(follower -> follower.bouncer.companion().stop());
+        followers.forEach(follower -> follower.bouncer.supervisor().stop());
         for (Follower follower : followers) {
             follower.bouncer.stop();
         }
@@ -141,17 +141,17 @@ final class NodePoolers {
         private final PgBouncer bouncer;
         private final Pool pool;
         private volatile PoolStatus status;
-        private volatile PostgresSettings.Role role =
-                PostgresSettings.Role.of(PoolerRole.NAME, null);
-        private Monotonic figuresDue = clock.now();
+        private volatile InstanceSettings.DatabaseRole role =
+                InstanceSettings.DatabaseRole.of(PoolerRole.NAME, null);
+        private Monotonic statisticsDue = clock.now();
         private boolean adopted;
         private @Nullable PoolStatus published;
         private String publishedJson = "";
 
         Follower(PoolerAccess access, MemberName self, int port, Sessions sessions) {
             this.access = access;
-            bouncer = new PgBouncer(directory.resolve(access.word()), port);
-            status = PoolStatus.without(PoolStatus.State.OFF, port, "");
+            bouncer = new PgBouncer(directory.resolve(access.label()), port);
+            status = PoolStatus.without(PoolStatus.PoolState.OFF, port, "");
             pool =
                     new Pool(
                             access,
@@ -174,7 +174,7 @@ final class NodePoolers {
             try {
                 while (true) {
                     try {
-                        status = step(Objects.requireNonNull(turn));
+                        status = step(Objects.requireNonNull(snapshot));
                     } catch (IOException | RuntimeException failure) {
                         // The health check reports the failure, and the next step tries again.
                         LOG.debug("{}", bouncer.name(), failure);
@@ -182,8 +182,9 @@ final class NodePoolers {
                     }
                     publishHealth();
                     boolean rests =
-                            status.state() != PoolStatus.State.PAUSED && status.trouble().isEmpty();
-                    var _ = waker.sleep(rests ? AT_REST : IN_TROUBLE);
+                            status.state() != PoolStatus.PoolState.PAUSED
+                                    && status.trouble().isEmpty();
+                    var _ = waker.sleep(rests ? IDLE_INTERVAL : RETRY_INTERVAL);
                 }
             } catch (InterruptedException ending) {
                 pool.forget();
@@ -192,13 +193,13 @@ final class NodePoolers {
 
         /// The result is provisional while a pooler may be running whose state is not known yet.
         synchronized void publishHealth() {
-            Snapshot now = turn;
+            Snapshot now = snapshot;
             publish(
                     now != null
                             && now.config().pooling().enabled()
-                            && (status.state() == PoolStatus.State.OFF
+                            && (status.state() == PoolStatus.PoolState.OFF
                                     || (status.version().isEmpty()
-                                            && bouncer.companion().isRunning())));
+                                            && bouncer.supervisor().isRunning())));
         }
 
         synchronized void publish(boolean provisional) {
@@ -220,25 +221,25 @@ final class NodePoolers {
             if (!now.config().pooling().enabled()) {
                 pool.forget();
                 bouncer.stop();
-                return PoolStatus.without(PoolStatus.State.OFF, bouncer.port(), "");
+                return PoolStatus.without(PoolStatus.PoolState.OFF, bouncer.port(), "");
             }
             PoolerConfig config = setup.config();
             if (config == null) {
-                return failing(setup.trouble());
+                return failing(setup.problem());
             }
             role = config.role();
             ClusterView view = Objects.requireNonNull(now.view());
             pool.follow(view, now.timing().ttl(), config);
             Map<String, Map<String, Long>> figures = status.databases();
-            if (!status.takesClients() || clock.now().isAtOrAfter(figuresDue)) {
-                figures = PoolStatus.figures(bouncer.show("STATS"), bouncer.show("POOLS"));
-                figuresDue = clock.now().plus(AT_REST);
+            if (!status.takesClients() || clock.now().isAtOrAfter(statisticsDue)) {
+                figures = PoolStatus.statistics(bouncer.show("STATS"), bouncer.show("POOLS"));
+                statisticsDue = clock.now().plus(IDLE_INTERVAL);
             }
             return pool.status(config, view.members().size(), setup.warnings(), figures);
         }
 
-        private PoolStatus failing(String trouble) {
-            return PoolStatus.without(PoolStatus.State.FAILING, bouncer.port(), trouble);
+        private PoolStatus failing(String problem) {
+            return PoolStatus.without(PoolStatus.PoolState.FAILING, bouncer.port(), problem);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
-import io.tamada.platform.supervision.LaterSignal;
+import io.tamada.platform.supervision.DelayedSignal;
 import io.tamada.platform.supervision.SupervisedProcess;
 import io.tamada.platform.supervision.SupervisedProgram;
 import io.tamada.platform.supervision.Supervisor;
@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     private static final Duration LOGINS_END = Duration.ofMillis(500);
-    private static final Duration STOPS_WITHIN = Duration.ofSeconds(5);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
     private final Path directory;
     private final Path ini;
     private final int port;
-    private final Console console;
-    private final Supervisor companion;
+    private final PgBouncerConsole console;
+    private final Supervisor supervisor;
     private volatile @Nullable PoolerConfig config;
     private volatile @Nullable Runnable expiry;
     private long expiryNanos;
@@ -52,21 +52,21 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         this.directory = directory;
         this.ini = directory.resolve("pgbouncer.ini");
         this.port = port;
-        this.console = new Console(directory.resolveSibling(".s.PGSQL." + port));
-        this.companion = new Supervisor(this, directory.resolve("pgbouncer.log"));
+        this.console = new PgBouncerConsole(directory.resolveSibling(".s.PGSQL." + port));
+        this.supervisor = new Supervisor(this, directory.resolve("pgbouncer.log"));
     }
 
     /// Adopts the process of an earlier agent and resumes it, in case it was left paused.
     void adopt() throws IOException {
-        companion.start();
-        SupervisedProcess process = companion.process();
+        supervisor.start();
+        SupervisedProcess process = supervisor.process();
         if (process != null) {
             var _ = PosixKill.signal(process.pid(), PosixKill.SIGUSR2);
         }
     }
 
-    Supervisor companion() {
-        return companion;
+    Supervisor supervisor() {
+        return supervisor;
     }
 
     @Override
@@ -76,12 +76,12 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     @Override
     public boolean isRunning() {
-        return companion.isRunning();
+        return supervisor.isRunning();
     }
 
     @Override
     public @Nullable String startFailure() {
-        return companion.complaint();
+        return supervisor.lastError();
     }
 
     @Override
@@ -97,17 +97,17 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         }
         config = next;
         writeFiles(next, route);
-        if (reloadDue && companion.isRunning()) {
+        if (reloadDue && supervisor.isRunning()) {
             if (expiry == null) {
                 finishLogins();
             }
             applied.clear();
-            var _ = console.ask("RELOAD");
+            var _ = console.query("RELOAD");
             applied.putAll(PoolLimits.configured(next.settings()).settings());
             applyLimits();
         }
         reloadDue = false;
-        companion.keepRunning();
+        supervisor.keepRunning();
     }
 
     private void writeFiles(PoolerConfig next, PoolRoute route) throws IOException {
@@ -121,7 +121,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
                             next.ini(Objects.requireNonNull(directory.getParent()), port, route));
         } catch (IOException failure) {
             // PgBouncer would otherwise keep routing to a former server or apply outdated rules.
-            companion.stop();
+            supervisor.stop();
             throw new IOException(
                     "PgBouncer is stopped, because its configuration cannot be written: "
                             + FileFailure.text(failure),
@@ -131,23 +131,23 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     @Override
     public synchronized void pause(Duration limit, boolean serverLives) throws IOException {
-        SupervisedProcess process = companion.process();
+        SupervisedProcess process = supervisor.process();
         if (process == null || limits == null) {
             return;
         }
         boolean paused = expiry != null && System.nanoTime() - expiryNanos < 0;
         // After a server failure, pause first, because clients that arrive until then get errors.
         if (!paused && !serverLives) {
-            console.tell("PAUSE");
+            console.execute("PAUSE");
         }
         expiryNanos = System.nanoTime() + limit.toNanos();
         // SIGHUP reverts the values that were changed with SET, and SIGUSR2 resumes.
-        expireBy(LaterSignal.arm(process.pid(), "HUP USR2", limit));
+        expireBy(DelayedSignal.arm(process.pid(), "HUP USR2", limit));
         limits = limits.withWaitTimeout(PoolLimits.WAIT_TIMEOUT);
         try {
             if (!paused && serverLives) {
                 finishLogins();
-                console.tell("PAUSE");
+                console.execute("PAUSE");
             }
         } finally {
             applyLimits();
@@ -161,15 +161,15 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     @Override
     public synchronized void resume() throws IOException {
-        if (expiry != null && companion.isRunning()) {
+        if (expiry != null && supervisor.isRunning()) {
             if (System.nanoTime() - expiryNanos < 0) {
                 // A new client then waits for a real login. Otherwise it would get the cached error
                 // of a client whose password has changed. The pause has closed the connections.
-                console.tell("RECONNECT");
+                console.execute("RECONNECT");
             } else {
                 applied.clear();
             }
-            console.tell("RESUME");
+            console.execute("RESUME");
         }
         expireBy(null);
     }
@@ -183,7 +183,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     }
 
     private void applyLimits() throws IOException {
-        SupervisedProcess process = companion.process();
+        SupervisedProcess process = supervisor.process();
         if (process == null || limits == null) {
             return;
         }
@@ -198,7 +198,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     private void set(String name, String value) throws IOException {
         if (!value.equals(applied.remove(name))) {
-            var _ = console.ask("SET %s = '%s'".formatted(name, value));
+            var _ = console.query("SET %s = '%s'".formatted(name, value));
         }
         applied.put(name, value);
     }
@@ -208,7 +208,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
         if (!isPaused()) {
             try {
                 finishLogins();
-                var _ = console.ask("RECONNECT " + quoted(database));
+                var _ = console.query("RECONNECT " + quoted(database));
             } finally {
                 applyLimits();
             }
@@ -219,8 +219,8 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     public synchronized void disconnect(String database) throws IOException {
         if (!isPaused()) {
             // KILL also pauses the database.
-            console.tell("KILL " + quoted(database));
-            console.tell("RESUME " + quoted(database));
+            console.execute("KILL " + quoted(database));
+            console.execute("RESUME " + quoted(database));
         }
     }
 
@@ -261,7 +261,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
             if (System.nanoTime() - end > 0) {
                 return false;
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         return true;
     }
@@ -285,15 +285,15 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
             }
         }
         for (String command : commands) {
-            console.tell(command);
+            console.execute(command);
         }
     }
 
     /// Runs a SHOW command and omits the console's own rows. The result is empty while PgBouncer is
     /// not running.
     List<Map<String, String>> show(String what) throws IOException {
-        return companion.isRunning()
-                ? console.ask("SHOW " + what).stream()
+        return supervisor.isRunning()
+                ? console.query("SHOW " + what).stream()
                         .filter(row -> !"pgbouncer".equals(row.get("database")))
                         .toList()
                 : List.of();
@@ -301,7 +301,7 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
 
     void stop() throws InterruptedException {
         expireBy(null);
-        var _ = companion.stopWithin(STOPS_WITHIN);
+        var _ = supervisor.stopWithTimeout(STOP_TIMEOUT);
         console.close();
     }
 
@@ -340,11 +340,11 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
                         taken);
             }
         }
-        return List.of(config.release().program().toString(), ini.toString());
+        return List.of(config.release().binary().toString(), ini.toString());
     }
 
     @Override
-    public @Nullable String look(@Nullable SupervisedProcess running) {
+    public @Nullable String check(@Nullable SupervisedProcess running) {
         return null;
     }
 
@@ -352,9 +352,9 @@ final class PgBouncer implements SupervisedProgram, PoolerProcess {
     @Override
     public void beforeStop(SupervisedProcess running) {
         try {
-            console.tell("PAUSE");
+            console.execute("PAUSE");
             var _ = drainsWithin(Duration.ofSeconds(1));
-            var _ = console.ask("SHUTDOWN");
+            var _ = console.query("SHUTDOWN");
         } catch (IOException ended) {
             // PgBouncer does not respond to SHUTDOWN. Signals follow in any case.
         }

@@ -1,6 +1,6 @@
 package io.tamada.features.pooler;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.platform.process.ShortCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// The installed PgBouncer binary and the capabilities of its release.
 ///
 /// @param number the release as a number, such as 124 for 1.24.
-public record PgBouncerRelease(Path program, int number) {
+public record PgBouncerRelease(Path binary, int number) {
 
     private static final Pattern VERSION = Pattern.compile("PgBouncer (\\d+)\\.(\\d+)");
 
     /// @param named the configured binary; null to search PATH and `/usr/sbin`.
     public static PgBouncerRelease find(@Nullable String named) throws IOException {
-        Path program =
+        Path binary =
                 named != null
                         ? Path.of(named)
                         : Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":", -1))
@@ -34,11 +34,11 @@ public record PgBouncerRelease(Path program, int number) {
                                                 new IOException(
                                                         "PgBouncer is not installed: install the package pgbouncer, and disable its own service"));
         Matcher version =
-                VERSION.matcher(ShortCommand.run(List.of(program.toString(), "--version"), ""));
+                VERSION.matcher(ShortCommand.run(List.of(binary.toString(), "--version"), ""));
         if (!version.find()) {
-            throw new IOException(program + " is no PgBouncer");
+            throw new IOException(binary + " is no PgBouncer");
         }
-        return new PgBouncerRelease(program, number(version));
+        return new PgBouncerRelease(binary, number(version));
     }
 
     private static int number(MatchResult version) {
@@ -98,9 +98,9 @@ public record PgBouncerRelease(Path program, int number) {
     }
 
     /// Describes the faults that only a newer release corrects.
-    List<String> limitations(PoolingSettings.Mode mode) {
+    List<String> limitations(ClusterPoolingSettings.PoolMode mode) {
         List<String> faults = new ArrayList<>();
-        if (mode != PoolingSettings.Mode.SESSION && !preparesStatements()) {
+        if (mode != ClusterPoolingSettings.PoolMode.SESSION && !preparesStatements()) {
             faults.add(
                     "cannot pool prepared statements, which JDBC and other drivers use by default:"
                             + " install 1.21 or later, or turn them off (JDBC: prepareThreshold=0)");

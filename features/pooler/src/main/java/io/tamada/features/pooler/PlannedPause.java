@@ -12,7 +12,7 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.PlannedStopHook.PlannedStop;
 import io.tamada.postgres.pooler.LongTransactions;
 import io.tamada.postgres.pooler.PooledServer;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class PlannedPause {
 
     private static final Logger LOG = LoggerFactory.getLogger(PlannedPause.class);
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
 
@@ -45,8 +45,8 @@ final class PlannedPause {
     private final PoolerPeers peers;
     private final LongTransactions transactions;
     private final TimeSource clock;
-    private volatile @Nullable Attempt attempt;
-    private volatile @Nullable PoolerPause answer;
+    private volatile @Nullable PoolerPauseAttempt attempt;
+    private volatile @Nullable PoolerPause result;
 
     PlannedPause(MemberName self, PoolerPeers peers, PooledServer server, TimeSource clock) {
         this.self = self;
@@ -57,14 +57,14 @@ final class PlannedPause {
 
     /// Answers as soon as the clients are paused, and returns when they have resumed.
     void run(PlannedStop stop) {
-        Attempt next = new Attempt(stop, isRetry(stop.occasion()));
+        PoolerPauseAttempt next = new PoolerPauseAttempt(stop, isRetry(stop.occasion()));
         attempt = next;
         next.run();
     }
 
     /// A request that waits makes an attempt every second, and only its first refusal is logged.
     private boolean isRetry(Monotonic occasion) {
-        PoolerPause last = answer;
+        PoolerPause last = result;
         return last != null
                 && last.refusal() != null
                 && occasion.isBefore(last.at().plus(RETRY_WINDOW));
@@ -72,7 +72,7 @@ final class PlannedPause {
 
     /// Measures the phases of the latest pause.
     void observed(Snapshot now) {
-        Attempt last = attempt;
+        PoolerPauseAttempt last = attempt;
         if (last != null && now.postgres().isDown()) {
             last.ended("stop");
         }
@@ -83,14 +83,15 @@ final class PlannedPause {
 
     /// Waits for the pause that was requested within this time to end, and returns its summary. The
     /// result is empty if there was no such pause.
-    String story(Duration within) {
-        Attempt last = attempt;
-        return last == null || last.occasion.plus(within).plus(ANSWERS_WITHIN).isBefore(clock.now())
+    String summary(Duration timeout) {
+        PoolerPauseAttempt last = attempt;
+        return last == null
+                        || last.occasion.plus(timeout).plus(RESPONSE_TIMEOUT).isBefore(clock.now())
                 ? ""
-                : last.story.join();
+                : last.summary.join();
     }
 
-    private final class Attempt {
+    private final class PoolerPauseAttempt {
 
         private final Monotonic occasion;
         private final List<Member> members;
@@ -99,11 +100,11 @@ final class PlannedPause {
         private final boolean abortTransactions;
         private final Consumer<@Nullable String> answerLoop;
         private final boolean repeatsRefusal;
-        private final CompletableFuture<String> story = new CompletableFuture<>();
+        private final CompletableFuture<String> summary = new CompletableFuture<>();
         private final Map<String, Long> phases = new LinkedHashMap<>();
         private Monotonic phaseBegan;
 
-        Attempt(PlannedStop stop, boolean repeatsRefusal) {
+        PoolerPauseAttempt(PlannedStop stop, boolean repeatsRefusal) {
             Snapshot now = stop.snapshot();
             this.occasion = stop.occasion();
             this.members =
@@ -127,10 +128,10 @@ final class PlannedPause {
 
         void run() {
             try {
-                report(tell());
+                report(send());
             } finally {
                 // Whoever waits for the summary must not wait for an attempt that has failed.
-                story.complete("");
+                summary.complete("");
             }
         }
 
@@ -140,14 +141,14 @@ final class PlannedPause {
             } else {
                 LOG.info("{}", told);
             }
-            story.complete(told.startsWith(REFUSED) ? told + NEXT_STEPS : told);
+            summary.complete(told.startsWith(REFUSED) ? told + NEXT_STEPS : told);
         }
 
-        private String tell() {
+        private String send() {
             // An unreachable member, or one that is slow on its first command, must not extend the
             // pause.
             Map<Member, JsonNode> reports =
-                    peers.ask(members, step("check"), ANSWERS_WITHIN.multipliedBy(2));
+                    peers.send(members, step("check"), RESPONSE_TIMEOUT.multipliedBy(2));
             List<Member> there = List.copyOf(reports.keySet());
             boolean mayRefuse = leads && !abortTransactions;
             List<String> old = mayRefuse ? longTransactions(reports) : List.of();
@@ -156,20 +157,21 @@ final class PlannedPause {
             }
             ended("preparation");
             Map<Member, JsonNode> paused =
-                    peers.ask(there, step("pause"), budget.plus(ANSWERS_WITHIN));
+                    peers.send(there, step("pause"), budget.plus(RESPONSE_TIMEOUT));
             boolean drained =
-                    paused.values().stream().allMatch(said -> said.path("drained").asBoolean());
+                    paused.values().stream()
+                            .allMatch(reported -> reported.path("drained").asBoolean());
             if (mayRefuse && !drained) {
-                var _ = peers.ask(there, step("resume"), ANSWERS_WITHIN);
-                return refuse(longTransactions(peers.ask(there, step("check"), ANSWERS_WITHIN)));
+                var _ = peers.send(there, step("resume"), RESPONSE_TIMEOUT);
+                return refuse(longTransactions(peers.send(there, step("check"), RESPONSE_TIMEOUT)));
             }
             ended("pause");
             decide(null);
             Collection<JsonNode> waits =
-                    peers.ask(
+                    peers.send(
                                     List.copyOf(paused.keySet()),
                                     step("await"),
-                                    Pool.OUTAGE.plus(ANSWERS_WITHIN))
+                                    Pool.OUTAGE.plus(RESPONSE_TIMEOUT))
                             .values();
             String missed =
                     members.stream()
@@ -188,7 +190,7 @@ final class PlannedPause {
         }
 
         private synchronized String summary(Collection<JsonNode> waits) {
-            if (!waits.stream().allMatch(said -> said.has("waited_ms"))) {
+            if (!waits.stream().allMatch(reported -> reported.has("waited_ms"))) {
                 return "Pooled clients still wait for a server.";
             }
             ended(
@@ -197,9 +199,11 @@ final class PlannedPause {
                             : phases.containsKey("election") ? "promotion" : "start");
             return "Pooled clients that waited: %d, for up to %d ms. Phases in ms: %s."
                     .formatted(
-                            waits.stream().mapToLong(said -> said.path("clients").asLong()).sum(),
                             waits.stream()
-                                    .mapToLong(said -> said.path("waited_ms").asLong())
+                                    .mapToLong(reported -> reported.path("clients").asLong())
+                                    .sum(),
+                            waits.stream()
+                                    .mapToLong(reported -> reported.path("waited_ms").asLong())
                                     .max()
                                     .orElse(0),
                             phases.entrySet().stream()
@@ -219,12 +223,12 @@ final class PlannedPause {
         }
 
         private void decide(@Nullable String refusal) {
-            answer = new PoolerPause(occasion, clock.now(), refusal);
+            result = new PoolerPause(occasion, clock.now(), refusal);
             answerLoop.accept(refusal);
         }
 
         private ObjectNode step(String name) {
-            return Body.empty().put("step", name).put("member", self.value());
+            return JsonBody.empty().put("step", name).put("member", self.value());
         }
     }
 }

@@ -38,7 +38,7 @@ final class Pool {
     /// reconnects.
     private static final Duration READERS_STAY = Duration.ofSeconds(10);
 
-    private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /// The duration of a completed pause and the number of clients that waited.
     record Waited(Duration time, long clients) {
@@ -117,7 +117,7 @@ final class Pool {
             point(next);
         }
         // Checked first, so that the pause does not end before the server's rules are applied.
-        boolean available = trouble() == null;
+        boolean available = problem() == null;
         configure(view, config);
         if ((!planned && available) || clock.now().isAtOrAfter(expiry)) {
             resume();
@@ -170,7 +170,7 @@ final class Pool {
         boolean fails =
                 ended
                         || isGone(view)
-                        || (trouble() != null && now.isAtOrAfter(pointedAt.plus(CONNECTS_WITHIN)));
+                        || (problem() != null && now.isAtOrAfter(pointedAt.plus(CONNECT_TIMEOUT)));
         if (target != null && fails) {
             shunnedUntil.put(target.member(), now.plus(READERS_STAY));
         }
@@ -192,7 +192,7 @@ final class Pool {
         governor = new PoolGovernor(bouncer, clock, wake);
         watch = watches.apply(next, governor);
         pointedAt = clock.now();
-        LOG.info("the {} pooler points at {}", access.word(), next.member());
+        LOG.info("the {} pooler points at {}", access.label(), next.member());
     }
 
     synchronized void forget() {
@@ -206,12 +206,12 @@ final class Pool {
         writtenRoute = null;
     }
 
-    private @Nullable String trouble() {
+    private @Nullable String problem() {
         if (watch == null || target == null) {
             return "it has no server to point at";
         }
-        String trouble = watch.trouble();
-        return trouble != null ? target.member() + ": " + trouble : null;
+        String problem = watch.problem();
+        return problem != null ? target.member() + ": " + problem : null;
     }
 
     private void pause(Duration limit, boolean beforeStop) throws IOException {
@@ -233,7 +233,7 @@ final class Pool {
                 LOG.info(
                         "{} clients of the {} pooler go on after {} ms",
                         clients,
-                        access.word(),
+                        access.label(),
                         waited.time().toMillis());
             }
         }
@@ -250,7 +250,7 @@ final class Pool {
     }
 
     /// Cancels the planned pause for the member's server, because the stop was cancelled.
-    synchronized void callOff(String member) {
+    synchronized void cancelPause(String member) {
         planned &= target != null && !target.member().value().equals(member);
     }
 
@@ -269,21 +269,21 @@ final class Pool {
             List<String> setupWarnings,
             Map<String, Map<String, Long>> figures) {
         boolean runs = bouncer.isRunning();
-        String trouble =
+        String problem =
                 runs || target == null
-                        ? trouble()
+                        ? problem()
                         : Objects.requireNonNullElse(
                                 bouncer.startFailure(), "PgBouncer is being started");
-        PoolStatus.State state =
+        PoolStatus.PoolState state =
                 runs && pausedAt != null
-                        ? PoolStatus.State.PAUSED
-                        : trouble == null
+                        ? PoolStatus.PoolState.PAUSED
+                        : problem == null
                                         || (runs
                                                 && watch != null
                                                 && clock.now()
-                                                        .isBefore(pointedAt.plus(CONNECTS_WITHIN)))
-                                ? PoolStatus.State.SERVING
-                                : PoolStatus.State.FAILING;
+                                                        .isBefore(pointedAt.plus(CONNECT_TIMEOUT)))
+                                ? PoolStatus.PoolState.SERVING
+                                : PoolStatus.PoolState.FAILING;
         List<String> warnings =
                 new ArrayList<>(
                         config.warnings(members, governor == null ? 0 : governor.poolsInUse()));
@@ -292,7 +292,7 @@ final class Pool {
                 state,
                 bouncer.port(),
                 target == null ? "" : target.member().value(),
-                Objects.requireNonNullElse(trouble, ""),
+                Objects.requireNonNullElse(problem, ""),
                 config.release().version(),
                 warnings,
                 figures);

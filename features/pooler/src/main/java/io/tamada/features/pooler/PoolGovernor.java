@@ -62,13 +62,13 @@ final class PoolGovernor implements TargetWatch.Inspector {
     }
 
     @Override
-    public void connected(ServerProbe server) throws ServerProbe.Failure {
+    public void connected(ServerProbe server) throws ServerProbe.ProbeException {
         failingLogins.clear();
         readRules(server);
     }
 
     @Override
-    public void inspect(ServerProbe server) throws ServerProbe.Failure {
+    public void inspect(ServerProbe server) throws ServerProbe.ProbeException {
         PoolerConfig now = config;
         if (now == null || process.isPaused()) {
             failingLogins.clear();
@@ -131,7 +131,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
         }
     }
 
-    private void readRules(ServerProbe server) throws ServerProbe.Failure {
+    private void readRules(ServerProbe server) throws ServerProbe.ProbeException {
         ClientRules read = server.rules();
         if (read != null && !read.equals(rules)) {
             rules = read;
@@ -166,7 +166,7 @@ final class PoolGovernor implements TargetWatch.Inspector {
     /// The server checks the CONNECT privilege only at login, and PgBouncer hands its existing
     /// connections to new clients.
     private void closeRevokedPools(List<PoolUsage> pools, ServerProbe server)
-            throws ServerProbe.Failure, IOException {
+            throws ServerProbe.ProbeException, IOException {
         Set<String> databases = new TreeSet<>();
         for (PoolUsage pool : pools) {
             if (pool.connected() > 0

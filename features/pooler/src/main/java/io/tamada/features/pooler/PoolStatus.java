@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param databases the statistics of PgBouncer by database, under the names of their metrics.
 @OpenAPIExtraSchema
 public record PoolStatus(
-        State state,
+        PoolState state,
         int port,
         String target,
         String trouble,
@@ -28,7 +28,7 @@ public record PoolStatus(
         List<String> warnings,
         Map<String, Map<String, Long>> databases) {
 
-    public enum State {
+    public enum PoolState {
         @JsonProperty("off")
         OFF,
         @JsonProperty("failing")
@@ -43,7 +43,7 @@ public record PoolStatus(
     public static final String WAITING = "pools_client_waiting";
 
     /// Maps PgBouncer's column names to metric names.
-    private static final Map<String, String> FIGURES =
+    private static final Map<String, String> STATISTICS =
             Map.of(
                     "cl_active",
                     ACTIVE,
@@ -61,8 +61,8 @@ public record PoolStatus(
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
-    static PoolStatus without(State state, int port, String trouble) {
-        return new PoolStatus(state, port, "", trouble, "", List.of(), Map.of());
+    static PoolStatus without(PoolState state, int port, String problem) {
+        return new PoolStatus(state, port, "", problem, "", List.of(), Map.of());
     }
 
     /// Returns null if the text has no known `state`. Any other field may be missing, because the
@@ -70,7 +70,7 @@ public record PoolStatus(
     public static @Nullable PoolStatus parse(String json) {
         try {
             JsonNode answer = JSON.readTree(json);
-            ObjectNode fields = JSON.valueToTree(without(State.OFF, 0, ""));
+            ObjectNode fields = JSON.valueToTree(without(PoolState.OFF, 0, ""));
             answer.forEachEntry(
                     (name, value) -> {
                         if (!value.isNull()) {
@@ -85,7 +85,7 @@ public record PoolStatus(
 
     /// PgBouncer lists every database name that a client has tried, so only those that have served
     /// a query are included.
-    static Map<String, Map<String, Long>> figures(
+    static Map<String, Map<String, Long>> statistics(
             List<Map<String, String>> stats, List<Map<String, String>> pools) {
         Map<String, Map<String, Long>> databases = new TreeMap<>();
         stats.stream()
@@ -97,7 +97,7 @@ public record PoolStatus(
                             Map<String, Long> sums =
                                     databases.get(row.getOrDefault("database", ""));
                             if (sums != null) {
-                                FIGURES.forEach(
+                                STATISTICS.forEach(
                                         (column, name) ->
                                                 sums.merge(
                                                         name,
@@ -119,7 +119,7 @@ public record PoolStatus(
     }
 
     public boolean takesClients() {
-        return state == State.SERVING || state == State.PAUSED;
+        return state == PoolState.SERVING || state == PoolState.PAUSED;
     }
 
     String json() {

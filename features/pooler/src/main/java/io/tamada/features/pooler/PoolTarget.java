@@ -33,7 +33,7 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
                                                 !member.equals(leader)
                                                         && !shunned.contains(member.name())
                                                         && member.role() == MemberRole.REPLICA
-                                                        && MemberHealth.trouble(view, member)
+                                                        && MemberHealth.problem(view, member)
                                                                 == null
                                                         && !member.tags().noLoadBalance())
                                 .min(

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.postgres.pooler.LongTransactions.Transaction;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class PooledBackends {
     ///
     /// @param server the member whose server is to be stopped.
     static ObjectNode report(NodePoolers poolers, String server) {
-        ObjectNode answer = Body.empty();
+        ObjectNode answer = JsonBody.empty();
         ArrayNode pids = answer.putArray(FIELD);
         for (PgBouncer bouncer : poolers.pointingAt(server)) {
             try {

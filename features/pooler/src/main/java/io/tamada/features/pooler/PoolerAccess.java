@@ -18,7 +18,7 @@ public enum PoolerAccess {
         return path;
     }
 
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -2,8 +2,8 @@ package io.tamada.features.pooler;
 
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.platform.tls.PemFiles;
-import io.tamada.platform.tls.Renewed;
 import io.tamada.platform.tls.TlsFileException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ final class PoolerCertificate {
     /// @return why the poolers keep the previous certificate, or null if the copy is current.
     /// @throws IOException if there is no copy, and none can be made.
     @Nullable String refresh(Path certificate, Path key) throws IOException {
-        List<String> stamps = Renewed.stamps(Arrays.asList(certificate, key, copy));
+        List<String> stamps = FileBackedValue.stamps(Arrays.asList(certificate, key, copy));
         if (stamps.equals(copied)) {
             return null;
         }

@@ -1,7 +1,7 @@
 package io.tamada.features.pooler;
 
 import io.tamada.features.api.Diagnosis;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +15,10 @@ final class PoolerChecks {
     static void check(
             List<MemberPooler> poolers, @Nullable Path dataDirectory, Diagnosis diagnosis) {
         for (MemberPooler pooler : poolers) {
-            if (pooler.trouble().isEmpty()) {
+            if (pooler.problem().isEmpty()) {
                 diagnosis.ok(pooler.name(), "takes clients");
             } else {
-                diagnosis.fail(pooler.name(), pooler.trouble(), logHint(pooler, dataDirectory));
+                diagnosis.fail(pooler.name(), pooler.problem(), logHint(pooler, dataDirectory));
             }
         }
         MemberPooler.warnings(poolers).forEach(warning -> diagnosis.warn("pooling", warning, ""));
@@ -31,6 +31,8 @@ final class PoolerChecks {
         return dataDirectory == null
                 ? hint
                 : "%s (on this node: %s)"
-                        .formatted(hint, PostgresSettings.beside(dataDirectory).resolve("pooler"));
+                        .formatted(
+                                hint,
+                                InstanceSettings.stateDirectoryOf(dataDirectory).resolve("pooler"));
     }
 }

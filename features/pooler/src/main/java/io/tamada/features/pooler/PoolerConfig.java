@@ -1,11 +1,11 @@
 package io.tamada.features.pooler;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 /// @param tlsStamps change when a TLS file is renewed, after which the poolers have to reload.
 record PoolerConfig(
         PgBouncerRelease release,
-        PoolingSettings settings,
+        ClusterPoolingSettings settings,
         List<String> listen,
-        PostgresSettings.Role role,
-        PooledServer.Access server,
+        InstanceSettings.DatabaseRole role,
+        PooledServer.ServerAccess server,
         @Nullable Path certificate,
         List<String> tlsStamps) {
 
     String ini(Path directory, int port, PoolRoute route) {
-        boolean sessionMode = settings.mode() == PoolingSettings.Mode.SESSION;
+        boolean sessionMode = settings.mode() == ClusterPoolingSettings.PoolMode.SESSION;
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("listen_addr", String.join(",", listen));
         all.put("listen_port", port);
@@ -42,7 +42,7 @@ record PoolerConfig(
         if (release.hasAuthDatabase()) {
             all.put("auth_dbname", server.database());
         }
-        all.put("pool_mode", settings.mode().word());
+        all.put("pool_mode", settings.mode().label());
         // PgBouncer counts the console connection of the agent as a client.
         all.put("max_client_conn", Math.min(settings.maxClients(), Integer.MAX_VALUE - 1) + 1);
         all.putAll(PoolLimits.configured(settings).settings());
@@ -107,15 +107,13 @@ record PoolerConfig(
     }
 
     private void tls(Map<String, Object> all) {
-        PooledServer.Tls files = server.tls();
+        PooledServer.ServerTls files = server.tls();
         all.put("client_tls_sslmode", certificate == null ? "disable" : "prefer");
         if (files != null && certificate != null) {
             all.put("client_tls_cert_file", certificate);
             all.put("client_tls_key_file", certificate);
             // Without it PgBouncer needs the system's CA certificates, which a small system lacks.
-            all.put(
-                    "client_tls_ca_file",
-                    Objects.requireNonNullElse(files.authority(), certificate));
+            all.put("client_tls_ca_file", Objects.requireNonNullElse(files.caFile(), certificate));
             all.put("client_tls_protocols", files.needsVersion13() ? "tlsv1.3" : "secure");
         }
         all.put("server_tls_sslmode", role.options().getOrDefault("sslmode", "prefer"));
@@ -143,7 +141,7 @@ record PoolerConfig(
     /// @param poolsInUse the number of pairs of user and database that this pooler serves.
     List<String> warnings(int members, int poolsInUse) {
         List<String> warnings = new ArrayList<>();
-        if (settings.mode() == PoolingSettings.Mode.SESSION) {
+        if (settings.mode() == ClusterPoolingSettings.PoolMode.SESSION) {
             warnings.add("in session mode a switchover or a restart ends every session");
         }
         warnings.addAll(release.limitations(settings.mode()));

@@ -14,7 +14,7 @@ import io.tamada.features.api.RunningFeatures;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.control.CommandBody;
-import io.tamada.rest.control.Reply;
+import io.tamada.rest.control.CommandResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a step of a planned pause for another agent.
@@ -47,11 +47,11 @@ final class PoolerController {
         return CommandBody.required(request, body).withScalars(this::step).toResponse();
     }
 
-    private Reply step(ObjectNode body) {
+    private CommandResponse step(ObjectNode body) {
         ObjectNode done = features.get(PoolerFeature.class).requests().step(body);
         return done == null
-                ? Reply.sentence(
+                ? CommandResponse.ofMessage(
                         400, "step: expected requirements, check, pause, resume, await or story")
-                : Reply.json(200, done.toString());
+                : CommandResponse.json(200, done.toString());
     }
 }

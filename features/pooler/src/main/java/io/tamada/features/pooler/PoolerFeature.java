@@ -59,8 +59,8 @@ final class PoolerFeature implements Feature, PlannedStopHook {
     }
 
     @Override
-    public String describeStop(Member stopped, Duration within) {
-        return requests.story(stopped, within);
+    public String describeStop(Member stopped, Duration timeout) {
+        return requests.summary(stopped, timeout);
     }
 
     @Override

@@ -39,14 +39,14 @@ final class PoolerMeters {
         Map<String, List<MultiGauge.Row<?>>> rows = new HashMap<>();
         for (PoolerAccess access : PoolerAccess.values()) {
             PoolStatus status = poolers.apply(access);
-            Tags pooler = Tags.of("pooler", access.word());
-            if (status.state() != PoolStatus.State.OFF) {
+            Tags pooler = Tags.of("pooler", access.label());
+            if (status.state() != PoolStatus.PoolState.OFF) {
                 add(rows, "tamada_pooler_up", pooler, status.takesClients() ? 1 : 0);
                 add(
                         rows,
                         "tamada_pooler_paused",
                         pooler,
-                        status.state() == PoolStatus.State.PAUSED ? 1 : 0);
+                        status.state() == PoolStatus.PoolState.PAUSED ? 1 : 0);
             }
             status.databases()
                     .forEach(

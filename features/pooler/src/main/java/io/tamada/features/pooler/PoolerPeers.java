@@ -3,9 +3,9 @@ package io.tamada.features.pooler;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
-import io.tamada.platform.http.WebQuestions;
-import io.tamada.rest.RestSettings;
-import io.tamada.rest.control.Body;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.RestServerSettings;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -14,25 +14,25 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /// Sends `POST /pooler` to members, all at once.
-record PoolerPeers(WebQuestions web, Supplier<RestSettings> rest) {
+record PoolerPeers(WebRequests web, Supplier<RestServerSettings> rest) {
 
     /// @return the responses of the members that have completed the step.
-    Map<Member, JsonNode> ask(List<Member> members, ObjectNode request, Duration patience) {
+    Map<Member, JsonNode> send(List<Member> members, ObjectNode request, Duration timeout) {
         var login = rest.get().login();
-        List<WebQuestions.Outcome> said =
+        List<WebRequests.WebResult> reported =
                 web.post(
                         members,
                         "/pooler",
                         login == null ? null : "Basic " + login.encoded(),
                         request.toString(),
-                        patience);
+                        timeout);
         Map<Member, JsonNode> answers = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
-            if (said.get(i) instanceof WebQuestions.Outcome.Said(int status, String body)
+            if (reported.get(i) instanceof WebRequests.WebResult.Responded(int status, String body)
                     && status == 200) {
                 answers.put(
                         members.get(i),
-                        Objects.requireNonNullElseGet(Body.parse(body), Body::empty));
+                        Objects.requireNonNullElseGet(JsonBody.parse(body), JsonBody::empty));
             }
         }
         return answers;

@@ -35,7 +35,7 @@ public final class PoolerProvider implements FeatureProvider {
         AgentSettings agent = cluster.localAgent();
         if (config != null && config.pooling().enabled()) {
             PoolerChecks.check(
-                    MemberPooler.ask(cluster.members(), cluster.view().members()),
+                    MemberPooler.query(cluster.members(), cluster.view().members()),
                     agent == null ? null : agent.postgresql().dataDirectory(),
                     diagnosis);
         }

@@ -2,10 +2,10 @@ package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,18 +45,18 @@ final class PoolerRequests {
                 switch (request.path("step").asText()) {
                     case "check" -> PooledBackends.report(poolers, member);
                     case "requirements" ->
-                            Body.empty().put("missing", poolers.missingRequirement());
-                    case "pause" -> Body.empty().put("drained", pause(member));
+                            JsonBody.empty().put("missing", poolers.missingRequirement());
+                    case "pause" -> JsonBody.empty().put("drained", pause(member));
                     case "resume" -> {
-                        pools.forEach(pool -> pool.callOff(member));
-                        yield Body.empty();
+                        pools.forEach(pool -> pool.cancelPause(member));
+                        yield JsonBody.empty();
                     }
                     case "await" -> awaitResume();
                     case "story" ->
-                            Body.empty()
+                            JsonBody.empty()
                                     .put(
                                             "story",
-                                            planned.story(
+                                            planned.summary(
                                                     Duration.ofMillis(
                                                             request.path("within_ms").asInt())));
                     default -> null;
@@ -65,9 +65,9 @@ final class PoolerRequests {
         return done;
     }
 
-    private PoolingSettings settings() {
+    private ClusterPoolingSettings settings() {
         Snapshot now = snapshots.get();
-        return now == null ? PoolingSettings.OFF : now.config().pooling();
+        return now == null ? ClusterPoolingSettings.OFF : now.config().pooling();
     }
 
     private boolean pause(String member) {
@@ -96,7 +96,7 @@ final class PoolerRequests {
             for (Pool pool : pools) {
                 Pool.Waited waited = pool.awaitResume(Pool.OUTAGE);
                 if (waited == null) {
-                    return Body.empty();
+                    return JsonBody.empty();
                 }
                 clients += waited.clients();
                 millis = Math.max(millis, waited.time().toMillis());
@@ -104,27 +104,27 @@ final class PoolerRequests {
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         }
-        return Body.empty().put("clients", clients).put("waited_ms", millis);
+        return JsonBody.empty().put("clients", clients).put("waited_ms", millis);
     }
 
     /// Asks the stopped member for the summary of its pause, as lines to append to a response.
-    String story(Member stopped, Duration within) {
+    String summary(Member stopped, Duration timeout) {
         if (!settings().pauses()) {
             return "";
         }
-        JsonNode said =
-                peers.ask(
+        JsonNode reported =
+                peers.send(
                                 List.of(stopped),
-                                Body.empty()
+                                JsonBody.empty()
                                         .put("step", "story")
-                                        .put("within_ms", within.toMillis()),
+                                        .put("within_ms", timeout.toMillis()),
                                 Pool.OUTAGE.plusSeconds(2))
                         .get(stopped);
         // Patroni-compatible responses are declared as HTML, and the text contains names that
         // clients choose, so markup characters are replaced.
-        return said == null
+        return reported == null
                 ? ""
-                : ("\n" + said.path("story").asText().replaceAll("[<>&\\p{Cntrl}]", "?"))
+                : ("\n" + reported.path("story").asText().replaceAll("[<>&\\p{Cntrl}]", "?"))
                         .stripTrailing();
     }
 }

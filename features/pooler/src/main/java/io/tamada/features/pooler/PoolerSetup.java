@@ -5,11 +5,11 @@ import io.tamada.config.Secret;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.platform.os.FileFailure;
-import io.tamada.platform.tls.Renewed;
+import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.postgres.pooler.HbaReader;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,48 +29,49 @@ import org.slf4j.LoggerFactory;
 final class PoolerSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
-    static final Duration AGAIN_AFTER = Duration.ofSeconds(10);
+    static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
     private static final String WAITING_FOR_SERVER =
             "the local server has not told its rules for clients yet";
 
     /// The requests that are made to the local server.
-    interface LocalServer {
+    interface PooledInstance {
 
         /// See [PooledServer#access].
-        PooledServer.@Nullable Access access() throws IOException;
+        PooledServer.@Nullable ServerAccess access() throws IOException;
 
         /// See [PoolerRole#provide].
-        void provide(PostgresSettings.Role role, boolean everywhere) throws IOException;
+        void provide(InstanceSettings.DatabaseRole role, boolean everywhere) throws IOException;
     }
 
     private record Postgres(PooledServer server, HbaReader hba, PoolerRole poolerRole)
-            implements LocalServer {
+            implements PooledInstance {
 
         @Override
-        public PooledServer.@Nullable Access access() throws IOException {
+        public PooledServer.@Nullable ServerAccess access() throws IOException {
             return server.access(hba);
         }
 
         @Override
-        public void provide(PostgresSettings.Role role, boolean everywhere) throws IOException {
+        public void provide(InstanceSettings.DatabaseRole role, boolean everywhere)
+                throws IOException {
             poolerRole.provide(role, everywhere);
         }
     }
 
     private final Supplier<AgentSettings> settings;
-    private final PostgresSettings postgres;
-    private final LocalServer server;
+    private final InstanceSettings postgres;
+    private final PooledInstance server;
     private final PoolerCertificate certificate;
-    private PooledServer.@Nullable Access access;
+    private PooledServer.@Nullable ServerAccess access;
     private volatile List<String> warnings = List.of();
     private @Nullable PgBouncerRelease release;
     private volatile @Nullable PoolerConfig config;
-    private volatile String trouble = WAITING_FOR_SERVER;
+    private volatile String problem = WAITING_FOR_SERVER;
 
     PoolerSetup(
             Supplier<AgentSettings> settings,
-            PostgresSettings postgres,
-            LocalServer server,
+            InstanceSettings postgres,
+            PooledInstance server,
             Path directory) {
         this.settings = settings;
         this.postgres = postgres;
@@ -78,17 +79,17 @@ final class PoolerSetup {
         this.certificate = new PoolerCertificate(directory.resolve("server.pem"));
     }
 
-    static LocalServer localServer(PooledServer server) {
+    static PooledInstance localServer(PooledServer server) {
         return new Postgres(server, new HbaReader(), new PoolerRole(server));
     }
 
-    /// Returns null until the setup has succeeded once; [#trouble] gives the reason.
+    /// Returns null until the setup has succeeded once; [#problem] gives the reason.
     @Nullable PoolerConfig config() {
         return config;
     }
 
-    String trouble() {
-        return trouble;
+    String problem() {
+        return problem;
     }
 
     /// Problems that do not stop the poolers.
@@ -107,8 +108,8 @@ final class PoolerSetup {
         }
     }
 
-    void refresh(Snapshot turn) {
-        if (!turn.config().pooling().enabled()) {
+    void refresh(Snapshot snapshot) {
+        if (!snapshot.config().pooling().enabled()) {
             release = null;
             config = null;
             access = null;
@@ -118,24 +119,25 @@ final class PoolerSetup {
             if (release == null) {
                 release = PgBouncerRelease.find(settings.get().tamada().pooler().program());
             }
-            PooledServer.Access read = turn.postgres().status() == null ? null : server.access();
+            PooledServer.ServerAccess read =
+                    snapshot.postgres().status() == null ? null : server.access();
             // New settings also take effect while the local server is down.
             access = read != null ? read : access;
             if (access != null) {
-                config = config(release, turn, access);
+                config = config(release, snapshot, access);
             }
             if (read != null
-                    && turn.postgres().isPrimary()
-                    && turn.lease() instanceof LeaderLease.Held) {
+                    && snapshot.postgres().isPrimary()
+                    && snapshot.lease() instanceof LeaderLease.Held) {
                 server.provide(login(), !release.hasAuthDatabase());
             }
             // Nothing has failed, so this is the only reason left for a missing configuration.
-            trouble = WAITING_FOR_SERVER;
+            problem = WAITING_FOR_SERVER;
         } catch (IOException failure) {
-            String before = trouble;
-            trouble = FileFailure.text(failure);
-            if (!trouble.equals(before)) {
-                LOG.info("pooling: {}", trouble);
+            String before = problem;
+            problem = FileFailure.text(failure);
+            if (!problem.equals(before)) {
+                LOG.info("pooling: {}", problem);
             }
         } catch (RuntimeException bug) {
             LOG.error("setting the poolers up has failed, which is a bug; going on", bug);
@@ -143,43 +145,43 @@ final class PoolerSetup {
     }
 
     private PoolerConfig config(
-            PgBouncerRelease installed, Snapshot turn, PooledServer.Access local)
+            PgBouncerRelease installed, Snapshot snapshot, PooledServer.ServerAccess local)
             throws IOException {
-        PooledServer.Tls tls = local.tls();
+        PooledServer.ServerTls tls = local.tls();
         String outdated = tls == null ? null : certificate.refresh(tls.certificate(), tls.key());
         if (outdated != null && !warnings.contains(outdated)) {
             LOG.warn("pooling: {}", outdated);
         }
         warnings = outdated == null ? List.of() : List.of(outdated);
-        PostgresSettings.Role login = login();
+        InstanceSettings.DatabaseRole login = login();
         Path copy = tls == null ? null : certificate.file();
         String serverAuthority = login.options().get("sslrootcert");
         return new PoolerConfig(
                 installed,
-                turn.config().pooling(),
+                snapshot.config().pooling(),
                 settings.get().postgresql().listen().hosts(),
                 login,
                 local,
                 copy,
-                Renewed.stamps(
+                FileBackedValue.stamps(
                         Arrays.asList(
                                 copy,
-                                tls == null ? null : tls.authority(),
+                                tls == null ? null : tls.caFile(),
                                 serverAuthority == null ? null : Path.of(serverAuthority))));
     }
 
     /// Derives the pooler's password from the replication password, so that all nodes get the same
     /// one. Anyone who knows the replication password can read all other passwords anyway. The
     /// pooler verifies the server's certificate in the same way as replication does.
-    private PostgresSettings.Role login() throws IOException {
-        PostgresSettings.Role replication = postgres.roles().replication();
+    private InstanceSettings.DatabaseRole login() throws IOException {
+        InstanceSettings.DatabaseRole replication = postgres.roles().replication();
         if (replication.password() == null || replication.password().isEmpty()) {
             throw new IOException(
                     "postgresql.authentication.replication needs a password, from which that of the pooler is derived");
         }
         SortedMap<String, String> tls = new TreeMap<>(replication.options());
         tls.keySet().retainAll(Set.of("sslmode", "sslrootcert"));
-        return new PostgresSettings.Role(
+        return new InstanceSettings.DatabaseRole(
                 PoolerRole.NAME,
                 new Secret(replication.password()).derived("pooler").reveal(),
                 tls);

@@ -1,14 +1,14 @@
 package io.tamada.features.pooler;
 
 import io.tamada.command.ControlCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.Format;
 import io.tamada.command.MemberApi;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.Watch;
+import io.tamada.command.OutputFormat;
+import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterView;
-import io.tamada.core.cluster.PoolingSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +31,10 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example: tamada pooling on --max-clients 500 -c CONFIG.yml"})
 final class PoolingCommand extends ControlCommand {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
-    private static final double LOOK_AGAIN_SECONDS = 0.3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final double POLL_INTERVAL_SECONDS = 0.3;
 
-    enum Wanted {
+    enum PoolingSwitch {
         ON,
         OFF
     }
@@ -43,13 +43,13 @@ final class PoolingCommand extends ControlCommand {
             arity = "0..1",
             paramLabel = "on|off",
             description = "Without it pooling stays as it is.")
-    private @Nullable Wanted wanted;
+    private @Nullable PoolingSwitch wanted;
 
     @Option(
             names = "--mode",
             paramLabel = "MODE",
             description = "transaction (at first), session or statement.")
-    private PoolingSettings.@Nullable Mode mode;
+    private ClusterPoolingSettings.@Nullable PoolMode mode;
 
     @Option(
             names = "--pool-size",
@@ -72,15 +72,15 @@ final class PoolingCommand extends ControlCommand {
     private @Nullable Integer reserve;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         Map<String, Object> changes = changes();
-        Place place = place(store, null);
-        if (wanted == Wanted.ON && !force && !poolingOf(place.view()).enabled()) {
+        ClusterContext place = place(store, null);
+        if (wanted == PoolingSwitch.ON && !force && !poolingOf(place.view()).enabled()) {
             checkRequirements(place);
         }
         long clients =
-                wanted == Wanted.OFF
-                        ? ask(place).stream().mapToLong(MemberPooler::clients).sum()
+                wanted == PoolingSwitch.OFF
+                        ? query(place).stream().mapToLong(MemberPooler::clients).sum()
                         : 0;
         if (clients > 0) {
             confirm(
@@ -88,44 +88,45 @@ final class PoolingCommand extends ControlCommand {
                     "Pooling stays on");
         }
         if (!changes.isEmpty()) {
-            MemberApi.Answer answer =
-                    askAny(
+            MemberApi.MemberApiResponse answer =
+                    sendToAny(
                             place,
                             place.everybody(),
                             "PATCH",
                             "/config",
                             json(Map.of("tamada", Map.of("pooling", changes))));
-            if (!answer.isGood()) {
-                throw new StoreOptions.Failure(
+            if (!answer.isSuccess()) {
+                throw new DcsOptions.CommandException(
                         1, "the configuration was not changed: " + answer.text());
             }
         }
-        PoolingSettings now = poolingOf(place.look());
-        PoolStatus.State due = now.enabled() ? PoolStatus.State.SERVING : PoolStatus.State.OFF;
-        long endNanos = System.nanoTime() + (changes.isEmpty() ? 0 : PATIENCE.toNanos());
-        List<MemberPooler> poolers = ask(place);
-        while (System.nanoTime() - endNanos < 0 && Watch.slept(LOOK_AGAIN_SECONDS)) {
-            poolers = ask(place);
+        ClusterPoolingSettings now = poolingOf(place.refresh());
+        PoolStatus.PoolState due =
+                now.enabled() ? PoolStatus.PoolState.SERVING : PoolStatus.PoolState.OFF;
+        long endNanos = System.nanoTime() + (changes.isEmpty() ? 0 : TIMEOUT.toNanos());
+        List<MemberPooler> poolers = query(place);
+        while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+            poolers = query(place);
             if (poolers.stream().allMatch(pooler -> pooler.status() == null || pooler.isIn(due))) {
                 break;
             }
         }
         show(now, poolers);
-        if (wanted == Wanted.ON && !poolingOf(place.view()).enabled()) {
+        if (wanted == PoolingSwitch.ON && !poolingOf(place.view()).enabled()) {
             print(
                     "An external HAProxy needs new ports for the poolers: generate its configuration again with `tamada haproxy-config --pooling`, and reload it.\n");
         }
     }
 
-    private static PoolingSettings poolingOf(ClusterView view) {
+    private static ClusterPoolingSettings poolingOf(ClusterView view) {
         return Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS).pooling();
     }
 
-    private static void checkRequirements(Place place) throws StoreOptions.Failure {
+    private static void checkRequirements(ClusterContext place) throws DcsOptions.CommandException {
         List<String> missing =
                 MemberPooler.missingRequirements(place.api(), place.view().members());
         if (!missing.isEmpty()) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1,
                     "Pooling stays off, because not every member can run the poolers.\n"
                             + String.join("\n", missing)
@@ -133,13 +134,13 @@ final class PoolingCommand extends ControlCommand {
         }
     }
 
-    private Map<String, Object> changes() throws StoreOptions.Failure {
+    private Map<String, Object> changes() throws DcsOptions.CommandException {
         Map<String, Object> changes = new TreeMap<>();
         if (wanted != null) {
-            changes.put("enabled", wanted == Wanted.ON);
+            changes.put("enabled", wanted == PoolingSwitch.ON);
         }
         if (mode != null) {
-            changes.put("pool_mode", mode.word());
+            changes.put("pool_mode", mode.label());
         }
         if (poolSize != null) {
             changes.put("default_pool_size", atLeast(1, "--pool-size", poolSize));
@@ -153,21 +154,22 @@ final class PoolingCommand extends ControlCommand {
         return changes;
     }
 
-    private static int atLeast(int least, String option, int value) throws StoreOptions.Failure {
+    private static int atLeast(int least, String option, int value)
+            throws DcsOptions.CommandException {
         if (value < least) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "%s: found %d, expected %d or more".formatted(option, value, least));
         }
         return value;
     }
 
-    private static List<MemberPooler> ask(Place place) {
-        return MemberPooler.ask(place.api(), place.view().members());
+    private static List<MemberPooler> query(ClusterContext place) {
+        return MemberPooler.query(place.api(), place.view().members());
     }
 
-    private void show(PoolingSettings settings, List<MemberPooler> poolers)
-            throws StoreOptions.Failure {
+    private void show(ClusterPoolingSettings settings, List<MemberPooler> poolers)
+            throws DcsOptions.CommandException {
         if (!settings.enabled()) {
             print("Pooling is off.\n");
             return;
@@ -175,7 +177,7 @@ final class PoolingCommand extends ControlCommand {
         print(
                 "Pooling is on, in %s mode: each pooler takes %d clients, and has %d + %d connections for each user and database.\n"
                         .formatted(
-                                settings.mode().word(),
+                                settings.mode().label(),
                                 settings.maxClients(),
                                 settings.poolSize(),
                                 settings.reserve()));
@@ -187,7 +189,7 @@ final class PoolingCommand extends ControlCommand {
                 rows.add(
                         List.of(
                                 pooler.member().name().value(),
-                                pooler.access().word(),
+                                pooler.access().label(),
                                 status.port(),
                                 status.state().name().toLowerCase(Locale.ROOT),
                                 status.target(),
@@ -195,12 +197,12 @@ final class PoolingCommand extends ControlCommand {
                                 status.sum(PoolStatus.WAITING),
                                 status.version()));
             }
-            if (!pooler.trouble().isEmpty()) {
-                troubles.add(pooler.name() + ": " + pooler.trouble());
+            if (!pooler.problem().isEmpty()) {
+                troubles.add(pooler.name() + ": " + pooler.problem());
             }
         }
         print(
-                Format.PRETTY.write(
+                OutputFormat.PRETTY.write(
                         "",
                         List.of(
                                 "Member",
@@ -216,7 +218,7 @@ final class PoolingCommand extends ControlCommand {
                         false));
         MemberPooler.warnings(poolers).forEach(this::warn);
         if (troubles.length() > 0) {
-            throw StoreOptions.Failure.bare(1, troubles.toString());
+            throw DcsOptions.CommandException.bare(1, troubles.toString());
         }
     }
 }

@@ -3,20 +3,20 @@ package io.tamada.features.pooler;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.api.PlainThreads;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.pooler.PooledServer;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// The surroundings of a node's poolers: its settings, its server and the PgBouncer executable.
-final class FakeNode implements PoolerSetup.LocalServer {
+final class FakeNode implements PoolerSetup.PooledInstance {
 
     final ClusterScene scene = new ClusterScene();
     final FeatureHealthChecks healthChecks = new FeatureHealthChecks();
@@ -35,7 +35,7 @@ final class FakeNode implements PoolerSetup.LocalServer {
     /// For each time that the role was provided, whether that was in all databases.
     final List<Boolean> provisions = new CopyOnWriteArrayList<>();
 
-    volatile PooledServer.@Nullable Tls tls;
+    volatile PooledServer.@Nullable ServerTls tls;
     volatile @Nullable String failure;
     private final Path directory;
     private final int poolerPort;
@@ -74,7 +74,7 @@ final class FakeNode implements PoolerSetup.LocalServer {
     }
 
     PoolerPeers peers() {
-        return new PoolerPeers(new WebQuestions(), () -> SettingsMapping.rest(settings, "test"));
+        return new PoolerPeers(new WebRequests(), () -> SettingsMapping.rest(settings, "test"));
     }
 
     Path program() {
@@ -87,7 +87,7 @@ final class FakeNode implements PoolerSetup.LocalServer {
         Files.setPosixFilePermissions(program(), PosixFilePermissions.fromString("rwx------"));
     }
 
-    void pooling(PoolingSettings pooling) {
+    void pooling(ClusterPoolingSettings pooling) {
         scene.view = scene.view.withConfig(ClusterConfig.DEFAULTS.withPooling(pooling));
     }
 
@@ -112,7 +112,7 @@ final class FakeNode implements PoolerSetup.LocalServer {
                                 PendingRestart.NONE,
                                 150_000,
                                 "",
-                                ServerStatus.Synchronous.NONE,
+                                ServerStatus.SyncStatus.NONE,
                                 false,
                                 ServerStatus.Replay.UNDER_WAY,
                                 ServerStatus.ReplayWait.NONE)));
@@ -124,19 +124,20 @@ final class FakeNode implements PoolerSetup.LocalServer {
 
     private void process(ServerProcess process) {
         scene.postgres =
-                new LocalPostgres(scene.postgres.directory(), process, new Operation.None());
+                new LocalPostgres(scene.postgres.directory(), process, new ServerTask.None());
     }
 
     @Override
-    public PooledServer.Access access() throws IOException {
+    public PooledServer.ServerAccess access() throws IOException {
         if (failure != null) {
             throw new IOException(failure);
         }
-        return new PooledServer.Access(Fixtures.accepting("all"), "postgres", tls, Fixtures.SLOTS);
+        return new PooledServer.ServerAccess(
+                Fixtures.accepting("all"), "postgres", tls, Fixtures.SLOTS);
     }
 
     @Override
-    public void provide(PostgresSettings.Role role, boolean everywhere) {
+    public void provide(InstanceSettings.DatabaseRole role, boolean everywhere) {
         provisions.add(everywhere);
     }
 }

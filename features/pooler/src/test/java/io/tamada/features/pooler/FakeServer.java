@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// A server as its watch reports it.
 final class FakeServer implements TargetWatch, ServerProbe {
 
-    @Nullable String trouble = "it has not answered yet";
+    @Nullable String problem = "it has not answered yet";
     @Nullable ClientRules rules;
     Set<String> databases = Set.of("shop");
     boolean grantsConnect = true;
@@ -20,13 +20,13 @@ final class FakeServer implements TargetWatch, ServerProbe {
     private boolean ended;
 
     void fail() {
-        trouble = "connection refused";
+        problem = "connection refused";
         ended = true;
     }
 
     @Override
-    public @Nullable String trouble() {
-        return trouble;
+    public @Nullable String problem() {
+        return problem;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.tamada.features.pooler;
 
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
-import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
@@ -15,7 +15,7 @@ import io.tamada.postgres.pooler.ConnectionSlots;
 import io.tamada.postgres.pooler.HbaRule;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// Values that the tests of this package share.
 final class Fixtures {
 
-    static final PoolingSettings SETTINGS = PoolingSettings.OFF.withEnabled(true);
+    static final ClusterPoolingSettings SETTINGS = ClusterPoolingSettings.OFF.withEnabled(true);
 
     /// PostgreSQL's defaults.
     static final ConnectionSlots SLOTS = new ConnectionSlots(100, 3);
@@ -55,13 +55,13 @@ final class Fixtures {
         return config(new PgBouncerRelease(Path.of("pgbouncer"), release), SETTINGS);
     }
 
-    static PoolerConfig config(PgBouncerRelease release, PoolingSettings settings) {
+    static PoolerConfig config(PgBouncerRelease release, ClusterPoolingSettings settings) {
         return new PoolerConfig(
                 release,
                 settings,
                 List.of("127.0.0.1"),
-                PostgresSettings.Role.of(PoolerRole.NAME, "secret"),
-                new PooledServer.Access(accepting("all"), "postgres", null, SLOTS),
+                InstanceSettings.DatabaseRole.of(PoolerRole.NAME, "secret"),
+                new PooledServer.ServerAccess(accepting("all"), "postgres", null, SLOTS),
                 null,
                 List.of());
     }

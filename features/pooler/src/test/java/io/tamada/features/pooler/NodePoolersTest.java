@@ -3,7 +3,7 @@ package io.tamada.features.pooler;
 import static io.tamada.features.api.AgentFixtures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -62,7 +62,7 @@ class NodePoolersTest {
         }
     }
 
-    private void cycle(PoolingSettings pooling) {
+    private void cycle(ClusterPoolingSettings pooling) {
         node.pooling(pooling);
         poolers.observed(node.scene.snapshot());
     }
@@ -70,18 +70,18 @@ class NodePoolersTest {
     private void awaitStatus(PoolerAccess access, Predicate<PoolStatus> condition)
             throws InterruptedException {
         await(
-                "a status of the " + access.word() + " pooler",
+                "a status of the " + access.label() + " pooler",
                 () -> condition.test(poolers.status(access)));
     }
 
     @Test
     void thePoolersAreOffAndUseAdjacentPorts() {
         assertThat(node.healthChecks.areSettled()).isFalse();
-        cycle(PoolingSettings.OFF);
+        cycle(ClusterPoolingSettings.OFF);
         assertThat(poolers.status(WRITE))
-                .isEqualTo(PoolStatus.without(PoolStatus.State.OFF, port, ""));
+                .isEqualTo(PoolStatus.without(PoolStatus.PoolState.OFF, port, ""));
         assertThat(poolers.status(READ))
-                .isEqualTo(PoolStatus.without(PoolStatus.State.OFF, port + 1, ""));
+                .isEqualTo(PoolStatus.without(PoolStatus.PoolState.OFF, port + 1, ""));
         assertThat(node.healthChecks.areSettled()).isTrue();
     }
 
@@ -107,13 +107,13 @@ class NodePoolersTest {
     void aFailedStartIsReportedUntilPoolingIsDisabled() throws InterruptedException {
         cycle(Fixtures.SETTINGS);
         awaitStatus(WRITE, status -> status.trouble().contains("port " + port + " is not free"));
-        assertThat(poolers.status(WRITE).state()).isEqualTo(PoolStatus.State.FAILING);
+        assertThat(poolers.status(WRITE).state()).isEqualTo(PoolStatus.PoolState.FAILING);
         PgBouncer bouncer = poolers.pointingAt("a").getFirst();
-        assertThat(bouncer.companion().isWanted()).isTrue();
+        assertThat(bouncer.supervisor().isWanted()).isTrue();
 
-        cycle(PoolingSettings.OFF);
-        awaitStatus(WRITE, status -> status.state() == PoolStatus.State.OFF);
-        assertThat(bouncer.companion().isWanted()).isFalse();
+        cycle(ClusterPoolingSettings.OFF);
+        awaitStatus(WRITE, status -> status.state() == PoolStatus.PoolState.OFF);
+        assertThat(bouncer.supervisor().isWanted()).isFalse();
     }
 
     @Test
@@ -142,7 +142,7 @@ class NodePoolersTest {
 
         poolers.stop();
 
-        assertThat(poolers.pointingAt("a").getFirst().companion().hasStopped()).isTrue();
-        assertThat(poolers.pointingAt("b").getFirst().companion().hasStopped()).isTrue();
+        assertThat(poolers.pointingAt("a").getFirst().supervisor().hasStopped()).isTrue();
+        assertThat(poolers.pointingAt("b").getFirst().supervisor().hasStopped()).isTrue();
     }
 }

@@ -30,7 +30,7 @@ class PgBouncerTest {
         bouncer.configure(Fixtures.config(124), Fixtures.route(true, true));
         assertThat(bouncer.pointsAt(new Upstream("127.0.0.1", 5432))).isTrue();
         assertThat(directory.resolve("pgbouncer.ini")).content().doesNotContain("former");
-        assertThat(bouncer.companion().isWanted()).isTrue();
+        assertThat(bouncer.supervisor().isWanted()).isTrue();
     }
 
     @Test
@@ -42,7 +42,7 @@ class PgBouncerTest {
         assertThatThrownBy(
                         () -> bouncer.configure(Fixtures.config(124), Fixtures.route(true, true)))
                 .hasMessageContainingAll("PgBouncer is stopped", "hba.conf");
-        assertThat(bouncer.companion().isWanted()).isFalse();
+        assertThat(bouncer.supervisor().isWanted()).isFalse();
     }
 
     @Test

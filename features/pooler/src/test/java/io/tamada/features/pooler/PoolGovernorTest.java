@@ -19,7 +19,8 @@ class PoolGovernorTest {
     private final AtomicInteger wakes = new AtomicInteger();
     private final PoolGovernor governor = new PoolGovernor(process, clock, wakes::incrementAndGet);
 
-    private List<String> inspect(int release, PoolUsage... pools) throws ServerProbe.Failure {
+    private List<String> inspect(int release, PoolUsage... pools)
+            throws ServerProbe.ProbeException {
         process.pools = List.of(pools);
         governor.configure(Fixtures.config(release), 1);
         governor.inspect(server);
@@ -27,7 +28,7 @@ class PoolGovernorTest {
     }
 
     private Duration waitTimeoutAfterLoginTimeout(int release, PoolUsage... pools)
-            throws ServerProbe.Failure {
+            throws ServerProbe.ProbeException {
         inspect(release, pools);
         assertThat(process.limits.waitTimeout()).isEqualTo(PoolLimits.WAIT_TIMEOUT);
         clock.advance(FailingLogins.LOGIN_TIMEOUT);
@@ -36,7 +37,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void anUnusedPoolerDoesNotPollTheServer() throws ServerProbe.Failure {
+    void anUnusedPoolerDoesNotPollTheServer() throws ServerProbe.ProbeException {
         inspect(124, idle("shop", 0, 0));
         assertThat(server.loadQueries).isZero();
         inspect(124, idle("shop", 1, 0));
@@ -45,7 +46,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void aFullServerShrinksThePools() throws ServerProbe.Failure {
+    void aFullServerShrinksThePools() throws ServerProbe.ProbeException {
         inspect(124, busy("shop", 30, 10));
         assertThat(process.limits.size()).isEqualTo(20);
         governor.serverIsFull();
@@ -53,25 +54,25 @@ class PoolGovernorTest {
     }
 
     @Test
-    void anOldReleaseDisconnectsTheClientsOfAMissingDatabase() throws ServerProbe.Failure {
+    void anOldReleaseDisconnectsTheClientsOfAMissingDatabase() throws ServerProbe.ProbeException {
         assertThat(inspect(118, busy("shop", 1, 0), busy("shopp", 1, 0)))
                 .containsExactly("disconnect shopp");
     }
 
     @Test
-    void aNewReleaseForgetsAMissingDatabaseOnce() throws ServerProbe.Failure {
+    void aNewReleaseForgetsAMissingDatabaseOnce() throws ServerProbe.ProbeException {
         assertThat(inspect(124, idle("dropped", 1, 0))).containsExactly("reconnect dropped");
         assertThat(inspect(124, idle("dropped", 1, 0))).isEmpty();
     }
 
     @Test
-    void sessionsContinueInADatabaseThatAcceptsNoNewOnes() throws ServerProbe.Failure {
+    void sessionsContinueInADatabaseThatAcceptsNoNewOnes() throws ServerProbe.ProbeException {
         server.databases = Set.of();
         assertThat(inspect(118, busy("shop", 2, 1))).isEmpty();
     }
 
     @Test
-    void aRevokedPrivilegeClosesTheServerConnections() throws ServerProbe.Failure {
+    void aRevokedPrivilegeClosesTheServerConnections() throws ServerProbe.ProbeException {
         assertThat(inspect(124, idle("shop", 1, 1))).isEmpty();
         server.grantsConnect = false;
         clock.advance(PoolGovernor.ACCESS_CHECK_INTERVAL);
@@ -79,7 +80,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void onlyChangedRulesWakeThePool() throws ServerProbe.Failure {
+    void onlyChangedRulesWakeThePool() throws ServerProbe.ProbeException {
         for (String user : List.of("ann", "ann", "bob")) {
             server.rules = Fixtures.accepting(user);
             clock.advance(PoolGovernor.ACCESS_CHECK_INTERVAL);
@@ -90,7 +91,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void anOldReleaseStopsWaitingForALoginThatKeepsFailing() throws ServerProbe.Failure {
+    void anOldReleaseStopsWaitingForALoginThatKeepsFailing() throws ServerProbe.ProbeException {
         assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0)))
                 .isEqualTo(FailingLogins.SHORT_WAIT_TIMEOUT);
         inspect(118, idle("shop", 1, 0));
@@ -98,7 +99,7 @@ class PoolGovernorTest {
     }
 
     @Test
-    void clientsThatWaitForAnotherReasonAreNotDisconnected() throws ServerProbe.Failure {
+    void clientsThatWaitForAnotherReasonAreNotDisconnected() throws ServerProbe.ProbeException {
         PoolUsage queueing = new PoolUsage("shop", "other", 30, 5, 25, 25, 0, 0, 6);
         assertThat(waitTimeoutAfterLoginTimeout(118, busy("shop", 1, 0), queueing))
                 .isEqualTo(PoolLimits.WAIT_TIMEOUT);

@@ -11,7 +11,7 @@ class PoolStatusTest {
     @Test
     void statisticsAreSummedForEachDatabaseThatHasServed() {
         var figures =
-                PoolStatus.figures(
+                PoolStatus.statistics(
                         List.of(
                                 Map.of("database", "shop", "total_query_count", "7"),
                                 Map.of("database", "typo", "total_query_count", "0")),
@@ -21,7 +21,7 @@ class PoolStatusTest {
                                 Map.of("database", "typo", "cl_waiting", "9")));
         PoolStatus status =
                 new PoolStatus(
-                        PoolStatus.State.PAUSED,
+                        PoolStatus.PoolState.PAUSED,
                         6432,
                         "a",
                         "",

@@ -47,7 +47,7 @@ class PoolTest {
 
     private void serve(ClusterView view) throws IOException {
         follow(view);
-        servers.getLast().trouble = null;
+        servers.getLast().problem = null;
         follow(view);
     }
 
@@ -59,17 +59,17 @@ class PoolTest {
     void clientsWaitFromTheLeadersFailureUntilTheNextLeaderAcceptsLogins() throws Exception {
         serve(cluster("a", "b"));
         assertThat(follow(cluster("a", "b"))).isEmpty();
-        assertThat(status().state()).isEqualTo(PoolStatus.State.SERVING);
+        assertThat(status().state()).isEqualTo(PoolStatus.PoolState.SERVING);
 
         servers.getLast().fail();
         assertThat(follow(cluster("a", "b"))).containsExactly("pause");
         assertThat(follow(cluster("b"))).containsExactly("configure b");
         assertThat(servers.getFirst().closed).isTrue();
-        assertThat(status().state()).isEqualTo(PoolStatus.State.PAUSED);
+        assertThat(status().state()).isEqualTo(PoolStatus.PoolState.PAUSED);
 
         clock.advance(Duration.ofSeconds(7));
         process.pools = List.of(Fixtures.busy("shop", 3, 0));
-        servers.getLast().trouble = null;
+        servers.getLast().problem = null;
         assertThat(follow(cluster("b"))).containsExactly("resume", "drop");
         assertThat(pool.awaitResume(Duration.ZERO))
                 .isEqualTo(new Pool.Waited(Duration.ofSeconds(7), 3));
@@ -82,7 +82,7 @@ class PoolTest {
         follow(cluster("a", "b"));
         clock.advance(TTL.plus(Pool.OUTAGE));
         assertThat(follow(cluster("a", "b"))).containsExactly("resume");
-        assertThat(status().state()).isEqualTo(PoolStatus.State.FAILING);
+        assertThat(status().state()).isEqualTo(PoolStatus.PoolState.FAILING);
         assertThat(status().trouble()).isEqualTo("a: connection refused");
     }
 
@@ -92,7 +92,7 @@ class PoolTest {
         assertThat(pool.pauseFor("b", Duration.ofSeconds(2))).isFalse();
         assertThat(pool.pauseFor("a", Duration.ofSeconds(2))).isTrue();
         assertThat(follow(cluster("a", "b"))).containsExactly("pause");
-        pool.callOff("a");
+        pool.cancelPause("a");
         assertThat(follow(cluster("a", "b"))).containsExactly("resume");
 
         assertThat(pool.pauseFor("a", Duration.ofSeconds(2))).isTrue();
@@ -117,7 +117,7 @@ class PoolTest {
         FakeServer next = servers.getLast();
         next.rules = Fixtures.accepting("ann");
         inspectors.getLast().connected(next);
-        next.trouble = null;
+        next.problem = null;
         assertThat(follow(cluster("b"))).startsWith("configure b", "resume");
         follow(cluster("a", "b"));
         assertThat(requireNonNull(process.route).targetRules()).isEqualTo(next.rules);

@@ -14,15 +14,15 @@ class PoolerChecksTest {
 
     private final Diagnosis diagnosis = new Diagnosis();
 
-    private static MemberPooler pooler(String member, String version, String trouble) {
+    private static MemberPooler pooler(String member, String version, String problem) {
         return new MemberPooler(
                 Member.at(new MemberName(member), ""),
                 PoolerAccess.READ_WRITE,
                 new PoolStatus(
-                        PoolStatus.State.SERVING,
+                        PoolStatus.PoolState.SERVING,
                         6432,
                         "a",
-                        trouble,
+                        problem,
                         version,
                         List.of("raise max_connections"),
                         Map.of()));

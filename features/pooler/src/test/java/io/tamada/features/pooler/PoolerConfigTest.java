@@ -4,7 +4,7 @@ import static io.tamada.features.pooler.Fixtures.config;
 import static io.tamada.features.pooler.Fixtures.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.pooler.ConnectionSlots;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ class PoolerConfigTest {
         PoolerConfig session =
                 config(
                         config(124).release(),
-                        Fixtures.SETTINGS.withMode(PoolingSettings.Mode.SESSION));
+                        Fixtures.SETTINGS.withMode(ClusterPoolingSettings.PoolMode.SESSION));
         assertThat(ini(session, route(false, true)))
                 .containsPattern("server_reset_query = .*RESET ALL;.*; " + readOnly);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PoolerMetersTest {
 
-    private static final PoolStatus OFF = PoolStatus.without(PoolStatus.State.OFF, 6432, "");
+    private static final PoolStatus OFF = PoolStatus.without(PoolStatus.PoolState.OFF, 6432, "");
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.FakeMemberApi;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,22 +30,22 @@ class PoolerPeersTest {
             Map<Member, JsonNode> answers =
                     new FakeNode(directory, 6432)
                             .peers()
-                            .ask(
+                            .send(
                                     List.of(
                                             unreachable.member("a"),
                                             refusing.member("b"),
                                             working.member("c"),
                                             garbled.member("d")),
-                                    Body.empty(),
+                                    JsonBody.empty(),
                                     TIMEOUT);
 
             assertThat(answers)
                     .isEqualTo(
                             Map.of(
                                     working.member("c"),
-                                    Body.empty().put("drained", true),
+                                    JsonBody.empty().put("drained", true),
                                     garbled.member("d"),
-                                    Body.empty()));
+                                    JsonBody.empty()));
         }
     }
 
@@ -53,11 +53,11 @@ class PoolerPeersTest {
     void eachRequestHasTheCredentialsOfTheCurrentSettings() throws IOException {
         FakeNode node = new FakeNode(directory, 6432);
         PoolerPeers peers = node.peers();
-        ObjectNode pause = Body.empty().put("step", "pause");
+        ObjectNode pause = JsonBody.empty().put("step", "pause");
         try (var api = new FakeMemberApi(200, "{}")) {
-            var _ = peers.ask(List.of(api.member("a")), pause, TIMEOUT);
+            var _ = peers.send(List.of(api.member("a")), pause, TIMEOUT);
             node.reload("restapi: {", "restapi: {authentication: {username: u, password: p}, ");
-            var _ = peers.ask(List.of(api.member("a")), pause, TIMEOUT);
+            var _ = peers.send(List.of(api.member("a")), pause, TIMEOUT);
 
             assertThat(api.requests)
                     .containsExactly(

@@ -2,11 +2,11 @@ package io.tamada.features.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.PoolingSettings;
-import io.tamada.core.loop.SnapshotBoard;
+import io.tamada.core.cluster.ClusterPoolingSettings;
+import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.FakeMemberApi;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ class PoolerRequestsTest {
     private final FakeProcess readers = new FakeProcess();
     private final List<Pool> pools =
             List.of(pool(PoolerAccess.READ_WRITE, writers), pool(PoolerAccess.READ_ONLY, readers));
-    private final SnapshotBoard snapshots = new SnapshotBoard();
+    private final SnapshotHolder snapshots = new SnapshotHolder();
     private final FakeNode node;
     private final PoolerRequests requests;
 
@@ -40,11 +40,11 @@ class PoolerRequestsTest {
 
     private Pool pool(PoolerAccess access, FakeProcess process) {
         FakeServer server = new FakeServer();
-        server.trouble = null;
+        server.problem = null;
         return new Pool(access, new MemberName("b"), process, clock, (_, _) -> server, () -> {});
     }
 
-    private void pooling(PoolingSettings pooling) {
+    private void pooling(ClusterPoolingSettings pooling) {
         node.pooling(pooling);
         snapshots.publish(node.scene.snapshot());
     }
@@ -56,7 +56,8 @@ class PoolerRequestsTest {
     }
 
     private String step(String step, String member) {
-        return String.valueOf(requests.step(Body.empty().put("step", step).put("member", member)));
+        return String.valueOf(
+                requests.step(JsonBody.empty().put("step", step).put("member", member)));
     }
 
     @ParameterizedTest
@@ -112,7 +113,7 @@ class PoolerRequestsTest {
         assertThat(health.json()).contains("\"state\":\"off\"", "\"port\":6433");
         assertThat(step("check", "a")).isEqualTo("{\"backend_pids\":[]}");
         assertThat(step("story", "a")).isEqualTo("{\"story\":\"\"}");
-        assertThat(requests.step(Body.empty().put("step", "unknown"))).isNull();
+        assertThat(requests.step(JsonBody.empty().put("step", "unknown"))).isNull();
         assertThat(step("requirements", "a")).contains(node.program().toString());
         node.install("1.24.1");
         assertThat(step("requirements", "a")).isEqualTo("{\"missing\":null}");
@@ -129,7 +130,8 @@ class PoolerRequestsTest {
     void theSummaryOfAPauseIsOneLineOfPlainText(int status, String body, String expected)
             throws IOException {
         try (var api = new FakeMemberApi(status, body)) {
-            assertThat(requests.story(api.member("a"), Duration.ofSeconds(4))).isEqualTo(expected);
+            assertThat(requests.summary(api.member("a"), Duration.ofSeconds(4)))
+                    .isEqualTo(expected);
             assertThat(api.requests)
                     .extracting(FakeMemberApi.Request::body)
                     .containsExactly("{\"step\":\"story\",\"within_ms\":4000}");
@@ -138,9 +140,9 @@ class PoolerRequestsTest {
 
     @Test
     void noSummaryIsRequestedInSessionMode() throws IOException {
-        pooling(Fixtures.SETTINGS.withMode(PoolingSettings.Mode.SESSION));
+        pooling(Fixtures.SETTINGS.withMode(ClusterPoolingSettings.PoolMode.SESSION));
         try (var api = new FakeMemberApi(200, "{\"story\": \"unexpected\"}")) {
-            assertThat(requests.story(api.member("a"), Duration.ofSeconds(4))).isEmpty();
+            assertThat(requests.summary(api.member("a"), Duration.ofSeconds(4))).isEmpty();
             assertThat(api.requests).isEmpty();
         }
     }

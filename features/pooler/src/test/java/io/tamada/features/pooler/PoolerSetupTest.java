@@ -2,10 +2,10 @@ package io.tamada.features.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.core.cluster.PoolingSettings;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.postgres.pooler.PooledServer;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,14 +44,14 @@ class PoolerSetupTest {
     }
 
     private PoolerConfig config() {
-        return Objects.requireNonNull(refresh(), setup::trouble);
+        return Objects.requireNonNull(refresh(), setup::problem);
     }
 
     @Test
     void theServerIsNeededOnlyForTheFirstConfiguration() {
         node.stopServer();
         assertThat(refresh()).isNull();
-        assertThat(setup.trouble()).contains("the local server");
+        assertThat(setup.problem()).contains("the local server");
 
         node.startServer(true);
         assertThat(config().server().rules()).isEqualTo(Fixtures.accepting("all"));
@@ -67,7 +67,7 @@ class PoolerSetupTest {
         PoolerConfig before = config();
         node.failure = "too many clients";
         assertThat(refresh()).isEqualTo(before);
-        assertThat(setup.trouble()).contains("too many clients");
+        assertThat(setup.problem()).contains("too many clients");
     }
 
     @Test
@@ -75,17 +75,17 @@ class PoolerSetupTest {
         node.stopServer();
         Files.delete(node.program());
         assertThat(refresh()).isNull();
-        assertThat(setup.trouble()).contains(node.program().toString());
+        assertThat(setup.problem()).contains(node.program().toString());
 
         node.install("1.24.1");
         assertThat(refresh()).isNull();
-        assertThat(setup.trouble()).contains("the local server");
+        assertThat(setup.problem()).contains("the local server");
     }
 
     @Test
     void anUpgradeOfPgBouncerIsDetectedWhenPoolingIsEnabledAgain() throws IOException {
         assertThat(config().release().version()).isEqualTo("1.24");
-        node.pooling(PoolingSettings.OFF);
+        node.pooling(ClusterPoolingSettings.OFF);
         assertThat(refresh()).isNull();
 
         node.install("1.25.0");
@@ -112,7 +112,7 @@ class PoolerSetupTest {
 
     @Test
     void theLoginIsDerivedFromTheReplicationRoleWithoutItsClientCertificate() {
-        PostgresSettings.Role first = config().role();
+        InstanceSettings.DatabaseRole first = config().role();
         assertThat(first.name()).isEqualTo("tamada_pooler");
         assertThat(first.password()).isNotBlank().doesNotContain("rep-secret");
         node.reload("name: b", "name: c");
@@ -141,7 +141,7 @@ class PoolerSetupTest {
         Path certificate = Files.writeString(directory.resolve("server.crt"), "certificate");
         Path key = Files.writeString(directory.resolve("server.key"), "key");
         Path authority = Files.writeString(directory.resolve("ca.crt"), "first");
-        node.tls = new PooledServer.Tls(certificate, key, authority, false);
+        node.tls = new PooledServer.ServerTls(certificate, key, authority, false);
         PoolerConfig first = config();
         assertThat(first.certificate()).content().startsWith("certificate");
         assertThat(config()).isEqualTo(first);

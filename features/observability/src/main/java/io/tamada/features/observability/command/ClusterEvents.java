@@ -1,9 +1,9 @@
 package io.tamada.features.observability.command;
 
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
@@ -16,35 +16,34 @@ import java.util.stream.Collectors;
 /// The events of the cluster as a whole, from etcd.
 public final class ClusterEvents {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final double LOOK_AGAIN_SECONDS = 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final double POLL_INTERVAL_SECONDS = 1;
 
     private ClusterEvents() {}
 
-    public static EventLog read(StoreSettings settings) throws Failure {
-        return StoreOptions.ask(settings, StoreOptions.scope(null, settings), ClusterEvents::read)
-                .orElseThrow(() -> Failure.ofStore("etcd does not answer"));
+    public static EventLog read(DcsSettings settings) throws CommandException {
+        return DcsOptions.query(settings, DcsOptions.scope(null, settings), ClusterEvents::read)
+                .orElseThrow(() -> CommandException.ofStore("etcd does not answer"));
     }
 
     private static Optional<EventLog> read(PatroniControlStore store) {
-        return Optional.ofNullable(store.events(PATIENCE))
-                .map(stored -> EventLog.of(stored.json()));
+        return Optional.ofNullable(store.events(TIMEOUT)).map(stored -> EventLog.of(stored.json()));
     }
 
     /// Reports each event that is not in `known`, until the process ends or its output is closed.
     static void follow(
-            StoreSettings settings,
+            DcsSettings settings,
             EventLog known,
             Consumer<ClusterEvent> each,
             Consumer<String> warn)
-            throws Failure {
+            throws CommandException {
         var _ =
-                StoreOptions.ask(
+                DcsOptions.query(
                         settings,
-                        StoreOptions.scope(null, settings),
+                        DcsOptions.scope(null, settings),
                         store -> {
                             EventLog seen = known;
-                            while (Watch.awaitNextOutput(LOOK_AGAIN_SECONDS)) {
+                            while (WatchOptions.awaitNextOutput(POLL_INTERVAL_SECONDS)) {
                                 EventLog now = read(store).orElse(seen);
                                 reportNew(seen, now, each, warn);
                                 seen = now;
@@ -65,7 +64,7 @@ public final class ClusterEvents {
     }
 
     public static String line(ClusterEvent event) {
-        return plain("%s  %-16s  %s".formatted(event.time(), event.kind(), event.sentence()));
+        return plain("%s  %-16s  %s".formatted(event.time(), event.kind(), event.message()));
     }
 
     /// Names come from outside, and must not steer a terminal.

@@ -2,8 +2,8 @@ package io.tamada.features.observability.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.command.Format;
 import io.tamada.command.LeaderHistory;
+import io.tamada.command.OutputFormat;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.rest.api.ApiJson;
 import java.time.DateTimeException;
@@ -21,9 +21,9 @@ final class EventRows {
     private static final List<String> COLUMNS =
             List.of("Time", "Member", "Event", "Rule", "What", "TL", "Leader");
 
-    private record Row(Instant at, List<Object> cells, Map<String, Object> whole) {}
+    private record EventRow(Instant at, List<Object> cells, Map<String, Object> whole) {}
 
-    private final List<Row> rows = new ArrayList<>();
+    private final List<EventRow> rows = new ArrayList<>();
 
     /// @param array a list of events in JSON.
     /// @return false when it is none.
@@ -57,12 +57,12 @@ final class EventRows {
         return found;
     }
 
-    private static JsonNode event(LeaderTerm term, LeaderTerm.Turn turn, String what) {
+    private static JsonNode event(LeaderTerm term, LeaderTerm.Transition transition, String what) {
         ObjectNode json = ApiJson.MAPPER.createObjectNode();
-        json.put("time", turn.at());
+        json.put("time", transition.at());
         json.put("kind", "etcd");
-        json.put("rule", turn.rule());
-        json.put("what", what + ": " + LeaderHistory.reason(turn));
+        json.put("rule", transition.rule());
+        json.put("what", what + ": " + LeaderHistory.reason(transition));
         json.put("timeline", term.timeline());
         return json;
     }
@@ -79,7 +79,7 @@ final class EventRows {
                                                 ? (Object) field.getValue().longValue()
                                                 : field.getValue().asText()));
         rows.add(
-                new Row(
+                new EventRow(
                         time(event),
                         List.of(
                                 event.path("time").asText(),
@@ -134,13 +134,13 @@ final class EventRows {
     }
 
     /// @param most the newest of all; where the format is for machines, with all that is known.
-    String write(Format format, int most) {
-        rows.sort(Comparator.comparing(Row::at));
-        List<Row> newest = rows.subList(Math.max(0, rows.size() - most), rows.size());
-        if (format == Format.JSON) {
-            return Format.json(newest.stream().map(Row::whole).toList()) + "\n";
+    String write(OutputFormat format, int most) {
+        rows.sort(Comparator.comparing(EventRow::at));
+        List<EventRow> newest = rows.subList(Math.max(0, rows.size() - most), rows.size());
+        if (format == OutputFormat.JSON) {
+            return OutputFormat.json(newest.stream().map(EventRow::whole).toList()) + "\n";
         }
         return format.write(
-                "", COLUMNS, Set.of("TL"), newest.stream().map(Row::cells).toList(), false);
+                "", COLUMNS, Set.of("TL"), newest.stream().map(EventRow::cells).toList(), false);
     }
 }

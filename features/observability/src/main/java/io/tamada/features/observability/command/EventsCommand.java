@@ -1,15 +1,15 @@
 package io.tamada.features.observability.command;
 
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.Format;
 import io.tamada.command.FormatOption;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
-import io.tamada.command.MembersAlone;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
+import io.tamada.command.MembersWithoutDcs;
+import io.tamada.command.OutputFormat;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.Member;
 import io.tamada.features.observability.events.ClusterEvent;
@@ -17,7 +17,7 @@ import io.tamada.features.observability.events.EventLog;
 import io.tamada.features.observability.journal.Journal;
 import io.tamada.features.observability.journal.JournalFile;
 import io.tamada.platform.os.FileFailure;
-import io.tamada.postgres.settings.PostgresSettings;
+import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         name = "events",
         description = "Show what the members have decided, done and seen, by time.",
         footer = {"", "Example: tamada -c CONFIG.yml events node1 -n 20"})
-public final class EventsCommand extends StoreCommand {
+public final class EventsCommand extends DcsCommand {
 
     @Parameters(
             arity = "0..*",
@@ -67,9 +67,9 @@ public final class EventsCommand extends StoreCommand {
     @Mixin private FormatOption output = new FormatOption();
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (lines < 1) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "--lines: found " + lines + ", expected a number from 1");
         }
@@ -82,17 +82,17 @@ public final class EventsCommand extends StoreCommand {
             readFile(store, rows);
         } else {
             try {
-                ask(store, rows);
-            } catch (StoreOptions.Failure failure) {
-                askAlone(store, rows, failure);
+                query(store, rows);
+            } catch (DcsOptions.CommandException failure) {
+                queryWithoutDcs(store, rows, failure);
             }
         }
         print(rows.write(output.format(), lines));
     }
 
-    private void showCluster(StoreSettings settings) throws StoreOptions.Failure {
-        if (fromFile || !(output.format().isForPeople() || output.format() == Format.JSON)) {
-            throw new StoreOptions.Failure(
+    private void showCluster(DcsSettings settings) throws DcsOptions.CommandException {
+        if (fromFile || !(output.format().isForPeople() || output.format() == OutputFormat.JSON)) {
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "--cluster, --follow: found --file or another format, expected lines or -f json");
         }
@@ -111,23 +111,25 @@ public final class EventsCommand extends StoreCommand {
     private void show(ClusterEvent event) {
         if (isWanted(event)) {
             print(
-                    (output.format() == Format.JSON ? event.json() : ClusterEvents.line(event))
+                    (output.format() == OutputFormat.JSON
+                                    ? event.json()
+                                    : ClusterEvents.line(event))
                             + "\n");
         }
     }
 
-    private void readFile(StoreOptions store, EventRows rows) throws StoreOptions.Failure {
+    private void readFile(DcsOptions store, EventRows rows) throws DcsOptions.CommandException {
         AgentSettings agent = store.agent();
         if (agent == null) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "--file: expected the configuration file of this node's agent (-c)");
         }
-        Path directory = PostgresSettings.beside(agent.postgresql().dataDirectory());
+        Path directory = InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory());
         try {
             rows.addLines(agent.name().value(), JournalFile.latest(directory, lines));
         } catch (IOException unreadable) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1,
                     "cannot read the journal in "
                             + directory
@@ -136,10 +138,9 @@ public final class EventsCommand extends StoreCommand {
         }
     }
 
-    private void ask(StoreOptions store, EventRows rows) throws StoreOptions.Failure {
-        StoreSettings settings = store.settings();
-        StoreOptions.Cluster cluster =
-                StoreOptions.read(settings, StoreOptions.scope(null, settings));
+    private void query(DcsOptions store, EventRows rows) throws DcsOptions.CommandException {
+        DcsSettings settings = store.settings();
+        DcsOptions.Cluster cluster = DcsOptions.read(settings, DcsOptions.scope(null, settings));
         MemberApi api = new MemberApi(settings);
         List<LeaderTerm> terms = LeaderHistory.read(settings, cluster.scope());
         SortedSet<String> wanted = new TreeSet<>(names);
@@ -149,15 +150,15 @@ public final class EventsCommand extends StoreCommand {
         }
         for (String name : wanted) {
             Member member = cluster.view().member(name);
-            String trouble =
+            String problem =
                     member == null
                             ? "is not a running member of " + cluster.scope()
-                            : ask(api, member, rows);
-            if (trouble != null) {
+                            : query(api, member, rows);
+            if (problem != null) {
                 warn(
                         name
                                 + " "
-                                + trouble
+                                + problem
                                 + (rows.addTerms(name, terms)
                                         ? "; only the times when it was the leader are shown, which etcd has recorded"
                                         : "; etcd has no record of it as the leader either"));
@@ -165,29 +166,30 @@ public final class EventsCommand extends StoreCommand {
         }
     }
 
-    private void askAlone(StoreOptions store, EventRows rows, StoreOptions.Failure failure)
-            throws StoreOptions.Failure {
-        List<Member> members = MembersAlone.after(failure, store);
+    private void queryWithoutDcs(
+            DcsOptions store, EventRows rows, DcsOptions.CommandException failure)
+            throws DcsOptions.CommandException {
+        List<Member> members = MembersWithoutDcs.after(failure, store);
         warn(failure.getMessage() + "; these are from the members that answer");
         MemberApi api = new MemberApi(store.settings());
         for (Member member : members) {
             String name = member.name().value();
-            String trouble =
-                    names.isEmpty() || names.contains(name) ? ask(api, member, rows) : null;
-            if (trouble != null) {
-                warn(name + " " + trouble + "; on its node: tamada events --file");
+            String problem =
+                    names.isEmpty() || names.contains(name) ? query(api, member, rows) : null;
+            if (problem != null) {
+                warn(name + " " + problem + "; on its node: tamada events --file");
             }
         }
     }
 
     /// Null when it has told its events.
-    private @Nullable String ask(MemberApi api, Member member, EventRows rows) {
-        MemberApi.Answer answer =
+    private @Nullable String query(MemberApi api, Member member, EventRows rows) {
+        MemberApi.MemberApiResponse answer =
                 api.get(member, "/events?limit=" + Math.min(lines, Journal.SHOWN));
         if (answer.status() == 404) {
             return "keeps no events: its agent is no Tamada, or an older one";
         }
-        if (answer.isGood() && rows.add(member.name().value(), answer.text())) {
+        if (answer.isSuccess() && rows.add(member.name().value(), answer.text())) {
             return null;
         }
         return "does not answer: "

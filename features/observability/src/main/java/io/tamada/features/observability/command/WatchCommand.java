@@ -1,18 +1,18 @@
 package io.tamada.features.observability.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.command.Dialogue;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.MemberApi;
-import io.tamada.command.MembersAlone;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.command.Watch;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.MembersWithoutDcs;
+import io.tamada.command.Prompter;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.observability.events.ClusterEvent;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,9 +26,9 @@ import picocli.CommandLine.Command;
         description =
                 "Show the cluster and its events, redrawn in place until Ctrl-C. Without a terminal: a line for each change.",
         footer = {"", "Example: tamada -c CONFIG.yml watch"})
-public final class WatchCommand extends StoreCommand {
+public final class WatchCommand extends DcsCommand {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final double REDRAW_SECONDS = 0.5;
     private static final int EVENTS_SHOWN = 8;
 
@@ -45,17 +45,17 @@ public final class WatchCommand extends StoreCommand {
     private List<ClusterEvent> events = List.of();
 
     @Override
-    public void run(StoreOptions store) throws Failure {
-        StoreSettings settings = store.settings();
-        MemberApi api = new MemberApi(settings, PATIENCE);
+    public void run(DcsOptions store) throws CommandException {
+        DcsSettings settings = store.settings();
+        MemberApi api = new MemberApi(settings, TIMEOUT);
         members(store).forEach(member -> members.put(member.name().value(), member));
         if (members.isEmpty()) {
-            throw new Failure(1, "the cluster has no member that could be asked");
+            throw new CommandException(1, "the cluster has no member that could be asked");
         }
         List<String> before = List.of();
         do {
-            WatchText now = look(api);
-            if (Dialogue.isTerminal()) {
+            WatchText now = poll(api);
+            if (Prompter.isTerminal()) {
                 print(BEGIN + now.screen().replace("\n", END_OF_LINE) + END);
             } else {
                 now.lines().stream()
@@ -63,20 +63,20 @@ public final class WatchCommand extends StoreCommand {
                         .forEach(line -> print(line + "\n"));
                 before = now.lines();
             }
-        } while (Watch.awaitNextOutput(REDRAW_SECONDS));
+        } while (WatchOptions.awaitNextOutput(REDRAW_SECONDS));
     }
 
-    private static List<Member> members(StoreOptions store) throws Failure {
+    private static List<Member> members(DcsOptions store) throws CommandException {
         try {
-            return StoreOptions.read(store.settings(), StoreOptions.scope(null, store.settings()))
+            return DcsOptions.read(store.settings(), DcsOptions.scope(null, store.settings()))
                     .view()
                     .members();
-        } catch (Failure failure) {
-            return MembersAlone.after(failure, store);
+        } catch (CommandException failure) {
+            return MembersWithoutDcs.after(failure, store);
         }
     }
 
-    private WatchText look(MemberApi api) {
+    private WatchText poll(MemberApi api) {
         for (Member member : List.copyOf(members.values())) {
             JsonNode overview = api.get(member, "/ui/overview").json();
             if (overview != null && overview.has("sentence")) {
@@ -87,13 +87,13 @@ public final class WatchCommand extends StoreCommand {
                             name, Member.at(new MemberName(name), row.path("api_url").asText()));
                 }
                 long after = Math.max(0, overview.path("last_event").asLong() - EVENTS_SHOWN);
-                MemberApi.Answer answer = api.get(member, "/events?after=" + after);
-                if (answer.isGood()) {
+                MemberApi.MemberApiResponse answer = api.get(member, "/events?after=" + after);
+                if (answer.isSuccess()) {
                     events = ClusterEvent.listOf(answer.text());
                 }
                 return new WatchText(overview, events);
             }
         }
-        return new WatchText(Body.empty().put("sentence", "No member answers."), events);
+        return new WatchText(JsonBody.empty().put("sentence", "No member answers."), events);
     }
 }

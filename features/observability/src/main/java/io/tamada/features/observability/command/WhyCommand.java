@@ -1,14 +1,14 @@
 package io.tamada.features.observability.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
-import io.tamada.command.MembersAlone;
+import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.PatroniMember;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.LeaderChange;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
                 "Explain who leads and why, why the leader changed last, and what speaks against the"
                         + " others.",
         footer = {"", "Example: tamada -c CONFIG.yml why node2"})
-public final class WhyCommand extends StoreCommand {
+public final class WhyCommand extends DcsCommand {
 
     @Parameters(
             arity = "0..1",
@@ -45,36 +45,39 @@ public final class WhyCommand extends StoreCommand {
     private boolean listsRules;
 
     @Override
-    public void run(StoreOptions store) throws StoreOptions.Failure {
+    public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (listsRules) {
             print(rules());
             return;
         }
-        StoreSettings settings = store.settings();
-        String scope = StoreOptions.scope(null, settings);
+        DcsSettings settings = store.settings();
+        String scope = DcsOptions.scope(null, settings);
         MemberApi api = new MemberApi(settings);
-        Answers answers = new Answers(new HashMap<>(), new HashMap<>());
+        WhyResponses answers = new WhyResponses(new HashMap<>(), new HashMap<>());
         try {
-            StoreOptions.Cluster cluster = StoreOptions.read(settings, scope);
+            DcsOptions.Cluster cluster = DcsOptions.read(settings, scope);
             List<LeaderTerm> terms = LeaderHistory.read(settings, scope);
             LeaderChange change = LeaderChangeReader.read(settings, scope, cluster.view());
             if (change != null) {
-                print(ClusterEvents.plain(change.sentence()) + "\n\n");
+                print(ClusterEvents.plain(change.message()) + "\n\n");
             }
-            answers.ask(api, cluster.view().members());
-            tell(api, new WhyText(scope, cluster.view(), terms, answers.said, answers.silent));
-        } catch (StoreOptions.Failure failure) {
-            List<Member> members = MembersAlone.after(failure, store);
-            print(MembersAlone.header(failure, store));
-            answers.ask(api, members);
-            tell(
+            answers.query(api, cluster.view().members());
+            explain(
+                    api,
+                    new WhyText(
+                            scope, cluster.view(), terms, answers.responses, answers.unreachable));
+        } catch (DcsOptions.CommandException failure) {
+            List<Member> members = MembersWithoutDcs.after(failure, store);
+            print(MembersWithoutDcs.header(failure, store));
+            answers.query(api, members);
+            explain(
                     api,
                     new WhyText(
                             scope,
-                            MembersAlone.view(members, answers.said),
-                            MembersAlone.terms(answers.said),
-                            answers.said,
-                            answers.silent,
+                            MembersWithoutDcs.view(members, answers.responses),
+                            MembersWithoutDcs.terms(answers.responses),
+                            answers.responses,
+                            answers.unreachable,
                             /* withoutEtcd= */ true));
         }
     }
@@ -82,61 +85,61 @@ public final class WhyCommand extends StoreCommand {
     static String rules() {
         StringBuilder text = new StringBuilder();
         for (RuleId rule : RuleId.values()) {
-            text.append("%-5s  %s\n".formatted(rule.code(), rule.sentence()));
+            text.append("%-5s  %s\n".formatted(rule.code(), rule.message()));
         }
         for (MembershipRule rule : MembershipRule.values()) {
-            text.append("%-5s  %s\n".formatted(rule.code(), rule.sentence()));
+            text.append("%-5s  %s\n".formatted(rule.code(), rule.message()));
         }
         return text.toString();
     }
 
-    private void tell(MemberApi api, WhyText why) throws StoreOptions.Failure {
+    private void explain(MemberApi api, WhyText why) throws DcsOptions.CommandException {
         boolean known =
                 name == null
-                        || why.said().containsKey(name)
-                        || why.silent().containsKey(name)
+                        || why.responses().containsKey(name)
+                        || why.unreachable().containsKey(name)
                         || why.terms().stream()
                                 .anyMatch(term -> term.leader().value().equals(name));
         if (!known) {
-            throw new StoreOptions.Failure(
+            throw new DcsOptions.CommandException(
                     1, name + " is not a member of " + why.scope() + " and has never led it");
         }
-        Causes causes = new Causes(Instant.now());
+        IncidentList causes = new IncidentList(Instant.now());
         for (Member member : why.view().members()) {
             String each = member.name().value();
-            if (why.said().containsKey(each) && (name == null || name.equals(each))) {
+            if (why.responses().containsKey(each) && (name == null || name.equals(each))) {
                 causes.add(each, api.get(member, "/events?limit=" + Journal.SHOWN).text());
             }
         }
         print(why.of(name, causes.text()));
     }
 
-    /// @param said what each member answers to `/why`.
-    /// @param silent why it does not, of each member that does not.
-    private record Answers(Map<String, JsonNode> said, Map<String, String> silent) {
+    /// @param responses what each member answers to `/why`.
+    /// @param unreachable why it does not, of each member that does not.
+    private record WhyResponses(Map<String, JsonNode> responses, Map<String, String> unreachable) {
 
-        void ask(MemberApi api, List<Member> members) {
+        void query(MemberApi api, List<Member> members) {
             for (Member member : members) {
-                MemberApi.Answer answer = api.get(member, "/why");
+                MemberApi.MemberApiResponse answer = api.get(member, "/why");
                 JsonNode document = document(answer);
                 if (document == null) {
                     boolean isPatroni = !member.isTamada() && answer.status() != 0;
-                    silent.put(
+                    unreachable.put(
                             member.name().value(),
-                            isPatroni ? PatroniMember.TELLS_NOTHING : silence(answer));
+                            isPatroni ? PatroniMember.NOT_REPORTED : unreachableReason(answer));
                 } else {
-                    said.put(member.name().value(), document);
+                    responses.put(member.name().value(), document);
                 }
             }
         }
     }
 
-    private static @Nullable JsonNode document(MemberApi.Answer answer) {
-        JsonNode json = answer.isGood() ? answer.json() : null;
+    private static @Nullable JsonNode document(MemberApi.MemberApiResponse answer) {
+        JsonNode json = answer.isSuccess() ? answer.json() : null;
         return json != null && json.path("decision").isObject() ? json : null;
     }
 
-    private static String silence(MemberApi.Answer answer) {
+    private static String unreachableReason(MemberApi.MemberApiResponse answer) {
         return switch (answer.status()) {
             case 0 -> "does not answer (" + answer.text() + ")";
             case 404 -> "cannot tell: its agent is no Tamada, or an older one";

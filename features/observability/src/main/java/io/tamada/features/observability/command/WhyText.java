@@ -3,8 +3,8 @@ package io.tamada.features.observability.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.LeaderHistory;
-import io.tamada.command.Moment;
 import io.tamada.command.PatroniMember;
+import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Why things are as they are, in sentences.
 ///
-/// @param said what each member answers to `/why`.
-/// @param silent why it does not, of each member that does not.
+/// @param responses what each member answers to `/why`.
+/// @param unreachable why it does not, of each member that does not.
 /// @param withoutEtcd whether the members are those that the local agent has recorded.
 record WhyText(
         String scope,
         ClusterView view,
         List<LeaderTerm> terms,
-        Map<String, JsonNode> said,
-        Map<String, String> silent,
+        Map<String, JsonNode> responses,
+        Map<String, String> unreachable,
         boolean withoutEtcd) {
 
     /// The rules by which a standby takes the lead: a promotion follows.
@@ -44,13 +44,13 @@ record WhyText(
             String scope,
             ClusterView view,
             List<LeaderTerm> terms,
-            Map<String, JsonNode> said,
-            Map<String, String> silent) {
-        this(scope, view, terms, said, silent, /* withoutEtcd= */ false);
+            Map<String, JsonNode> responses,
+            Map<String, String> unreachable) {
+        this(scope, view, terms, responses, unreachable, /* withoutEtcd= */ false);
     }
 
     /// @param only the member that is asked about; null for the cluster.
-    /// @param causes as [Causes] tells them.
+    /// @param causes as [IncidentList] tells them.
     String of(@Nullable String only, String causes) {
         StringBuilder text = new StringBuilder();
         if (only == null) {
@@ -92,7 +92,7 @@ record WhyText(
         return names;
     }
 
-    private @Nullable LeaderTerm termInForce() {
+    private @Nullable LeaderTerm currentTerm() {
         LeaderKey key = view.leader();
         if (key == null) {
             return null;
@@ -109,7 +109,7 @@ record WhyText(
             text.append("Nobody leads ").append(scope).append(".\n");
             return;
         }
-        LeaderTerm term = termInForce();
+        LeaderTerm term = currentTerm();
         text.append(key.name()).append(" leads ").append(scope);
         if (term == null) {
             text.append("; it has left no record of how it came to (a Patroni leaves none).\n");
@@ -117,7 +117,7 @@ record WhyText(
             text.append(
                     " since %s, on timeline %d.\n".formatted(term.began().at(), timeline(term)));
             text.append("  It took the lead").append(cause(term.began())).append('\n');
-            promotedAnew(text, term);
+            promotedAgain(text, term);
         }
         now(text, key.name().value());
     }
@@ -130,9 +130,9 @@ record WhyText(
     }
 
     private void now(StringBuilder text, String name) {
-        JsonNode answer = said.get(name);
+        JsonNode answer = responses.get(name);
         if (answer == null) {
-            text.append("  It ").append(silence(name)).append(".\n");
+            text.append("  It ").append(unreachableReason(name)).append(".\n");
             return;
         }
         JsonNode decision = answer.path("decision");
@@ -144,7 +144,7 @@ record WhyText(
             text.append(" (").append(decision.path("because").asText()).append(')');
         }
         if (decision.has("since")) {
-            text.append(", since ").append(Moment.shortened(decision.path("since").asText()));
+            text.append(", since ").append(TimeArgument.shortened(decision.path("since").asText()));
         }
         text.append('\n');
         if (answer.has("store_failure")) {
@@ -155,7 +155,7 @@ record WhyText(
     }
 
     private void lastChange(StringBuilder text) {
-        LeaderTerm current = termInForce();
+        LeaderTerm current = currentTerm();
         LeaderTerm before = null;
         for (LeaderTerm term : terms) {
             before = current == null || term.epoch() < current.epoch() ? term : before;
@@ -178,7 +178,7 @@ record WhyText(
     }
 
     private String end(LeaderTerm term) {
-        LeaderTerm.Turn ended = term.ended();
+        LeaderTerm.Transition ended = term.ended();
         if (ended == null) {
             return "It left no reason why that ended: its lease ran out, or was taken, while it could"
                     + " not write to etcd.";
@@ -188,7 +188,7 @@ record WhyText(
                         .filter(other -> other.epoch() > term.epoch())
                         .findFirst()
                         .orElse(null);
-        return next != null && Moment.isBefore(next.began().at(), ended.at())
+        return next != null && TimeArgument.isBefore(next.began().at(), ended.at())
                 ? "That had ended when %s took over at %s; %s noted it at %s, when it came back or looked again%s"
                         .formatted(
                                 next.leader(),
@@ -200,7 +200,7 @@ record WhyText(
     }
 
     /// Promotions of this term besides the one that it began with: each was an outage of writes.
-    private void promotedAnew(StringBuilder text, LeaderTerm term) {
+    private void promotedAgain(StringBuilder text, LeaderTerm term) {
         boolean beganByPromotion =
                 PROMOTING.contains(term.began().rule())
                         || term.began().rule().equals(TermCauses.LEASE);
@@ -208,7 +208,7 @@ record WhyText(
             String at = entry.at();
             if (at == null
                     || !term.leader().value().equals(entry.newLeader())
-                    || Moment.isBefore(at, term.began().at())) {
+                    || TimeArgument.isBefore(at, term.began().at())) {
                 continue;
             }
             if (beganByPromotion) {
@@ -218,7 +218,7 @@ record WhyText(
             text.append(
                     "  It was promoted anew at %s (timeline %d to %d), after its server had ended: tamada events %s\n"
                             .formatted(
-                                    Moment.shortened(at),
+                                    TimeArgument.shortened(at),
                                     entry.timeline().id(),
                                     entry.timeline().id() + 1,
                                     term.leader()));
@@ -226,14 +226,14 @@ record WhyText(
     }
 
     /// The cause, to be appended to a clause.
-    private static String cause(LeaderTerm.Turn turn) {
-        String rule = turn.rule().equals(TermCauses.LEASE) ? "" : " by " + turn.rule();
-        return rule + ": " + LeaderHistory.reason(turn);
+    private static String cause(LeaderTerm.Transition transition) {
+        String rule = transition.rule().equals(TermCauses.LEASE) ? "" : " by " + transition.rule();
+        return rule + ": " + LeaderHistory.reason(transition);
     }
 
     /// As [#cause], for a clause that already contains commas.
-    private static String causeAfterComma(LeaderTerm.Turn turn) {
-        return (turn.rule().equals(TermCauses.LEASE) ? "" : ",") + cause(turn);
+    private static String causeAfterComma(LeaderTerm.Transition transition) {
+        return (transition.rule().equals(TermCauses.LEASE) ? "" : ",") + cause(transition);
     }
 
     private void member(StringBuilder text, String name) {
@@ -249,7 +249,7 @@ record WhyText(
         }
         LeaderTerm last = null;
         for (LeaderTerm term : terms) {
-            boolean current = leads && term.equals(termInForce());
+            boolean current = leads && term.equals(currentTerm());
             last = !current && term.leader().value().equals(name) ? term : last;
         }
         if (last != null) {
@@ -265,18 +265,18 @@ record WhyText(
     }
 
     private String mayLead(String name) {
-        JsonNode answer = said.get(name);
+        JsonNode answer = responses.get(name);
         Member member = view.member(name);
         if (answer == null
                 && member != null
-                && PatroniMember.TELLS_NOTHING.equals(silent.get(name))) {
+                && PatroniMember.NOT_REPORTED.equals(unreachable.get(name))) {
             String against = PatroniMember.whyNot(view, member);
             return against == null
                     ? "nothing in etcd speaks against it; its agent is a Patroni, which tells no more"
                     : "may not, because: " + against;
         }
         if (answer == null) {
-            return "it " + silence(name) + "; who does not answer cannot be elected";
+            return "it " + unreachableReason(name) + "; who does not answer cannot be elected";
         }
         if (answer.has("why_not")) {
             String rule = answer.path("decision").path("rule").asText();
@@ -287,8 +287,8 @@ record WhyText(
         return "nothing speaks against it";
     }
 
-    private String silence(String name) {
-        return silent.getOrDefault(
+    private String unreachableReason(String name) {
+        return unreachable.getOrDefault(
                 name, "is not among the members: its agent does not run, or has lost etcd");
     }
 }

@@ -46,7 +46,7 @@ public record ClusterEvent(
                 0,
                 "",
                 "",
-                kind.word(),
+                kind.label(),
                 kind.severity(),
                 member,
                 text,
@@ -64,11 +64,11 @@ public record ClusterEvent(
     }
 
     public boolean hasKind(EventKind other) {
-        return kind.equals(other.word());
+        return kind.equals(other.label());
     }
 
     /// Describes the event in one line.
-    public String sentence() {
+    public String message() {
         return text
                 + (reason.isEmpty() ? "" : ": " + reason)
                 + (actor.isEmpty() ? "" : " (by " + actor + ")")

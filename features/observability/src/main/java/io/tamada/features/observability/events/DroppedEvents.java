@@ -13,7 +13,7 @@ public final class DroppedEvents {
     private static final Logger LOG = LoggerFactory.getLogger(DroppedEvents.class);
 
     /// Why an event was not delivered to a webhook.
-    public enum Reason {
+    public enum DropReason {
         /// The receiver refuses this event permanently.
         REFUSED,
         /// The receiver has answered 410 Gone.
@@ -26,13 +26,13 @@ public final class DroppedEvents {
         }
     }
 
-    private record Key(String webhook, Reason reason) {}
+    private record DropKey(String webhook, DropReason reason) {}
 
-    private final Map<Key, Long> undelivered = new ConcurrentHashMap<>();
+    private final Map<DropKey, Long> undelivered = new ConcurrentHashMap<>();
     private final AtomicLong unrecorded = new AtomicLong();
 
-    public long undelivered(String webhook, Reason reason) {
-        return undelivered.getOrDefault(new Key(webhook, reason), 0L);
+    public long undelivered(String webhook, DropReason reason) {
+        return undelivered.getOrDefault(new DropKey(webhook, reason), 0L);
     }
 
     /// The number of events that were never written to etcd.
@@ -40,8 +40,8 @@ public final class DroppedEvents {
         return unrecorded.get();
     }
 
-    void notDelivered(String webhook, Reason reason, ClusterEvent event, String detail) {
-        undelivered.merge(new Key(webhook, reason), 1L, Long::sum);
+    void notDelivered(String webhook, DropReason reason, ClusterEvent event, String detail) {
+        undelivered.merge(new DropKey(webhook, reason), 1L, Long::sum);
         LOG.warn(
                 "webhook {}: dropped event {} ({}), because {}",
                 webhook,
@@ -53,7 +53,7 @@ public final class DroppedEvents {
     /// Events were removed from the stored log before this agent had read them.
     void notDelivered(String webhook, long firstSeq, long lastSeq) {
         long count = lastSeq - firstSeq + 1;
-        undelivered.merge(new Key(webhook, Reason.OVERFLOW), count, Long::sum);
+        undelivered.merge(new DropKey(webhook, DropReason.OVERFLOW), count, Long::sum);
         LOG.warn(
                 "webhook {}: dropped {} undelivered events ({} to {}), because etcd keeps only the"
                         + " newest {}",

@@ -36,7 +36,7 @@ final class EventCodec {
 
     static EventLog readLog(JsonNode json) {
         return new EventLog(
-                readTold(json.path("told")),
+                readPublishedState(json.path("told")),
                 readEvents(json.path("events")),
                 numbers(json.path("counts")),
                 numbers(json.path("delivered")));
@@ -86,10 +86,10 @@ final class EventCodec {
                 unknown);
     }
 
-    private static Told readTold(JsonNode json) {
-        Map<String, Told.Health> members = new TreeMap<>();
+    private static PublishedState readPublishedState(JsonNode json) {
+        Map<String, PublishedState.RecordedHealth> members = new TreeMap<>();
         json.path("members").forEachEntry((name, state) -> members.put(name, health(state)));
-        return new Told(
+        return new PublishedState(
                 json.path("revision").asLong(),
                 text(json, "leader", ""),
                 json.path("epoch").asLong(),
@@ -101,11 +101,11 @@ final class EventCodec {
     }
 
     /// An unknown state counts as good, so that a problem of that member is reported again.
-    private static Told.Health health(JsonNode state) {
-        return Stream.of(Told.Health.values())
+    private static PublishedState.RecordedHealth health(JsonNode state) {
+        return Stream.of(PublishedState.RecordedHealth.values())
                 .filter(health -> health.name().equals(state.asText()))
                 .findFirst()
-                .orElse(Told.Health.GOOD);
+                .orElse(PublishedState.RecordedHealth.GOOD);
     }
 
     private static String text(JsonNode json, String field, String fallback) {

@@ -4,7 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.config.Webhook;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.codec.ExportFilter;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.platform.runtime.IsoTimestamp;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// @param delivered for each webhook, the sequence number up to which delivery is complete.
 @RecordBuilder
 public record EventLog(
-        Told told, List<ClusterEvent> events, Map<String, Long> counts, Map<String, Long> delivered)
+        PublishedState told,
+        List<ClusterEvent> events,
+        Map<String, Long> counts,
+        Map<String, Long> delivered)
         implements EventLogBuilder.With {
 
-    static final EventLog EMPTY = new EventLog(Told.NOTHING, List.of(), Map.of(), Map.of());
+    static final EventLog EMPTY =
+            new EventLog(PublishedState.NOTHING, List.of(), Map.of(), Map.of());
     static final int KEPT = 200;
-    private static final int LONGEST_REASON = 1000;
+    private static final int MAX_REASON_LENGTH = 1000;
 
     /// A position in the log. The id distinguishes events that have the same number because the
     /// numbering has restarted.
@@ -59,7 +63,7 @@ public record EventLog(
     }
 
     public long count(EventKind kind) {
-        return counts.getOrDefault(kind.word(), 0L);
+        return counts.getOrDefault(kind.label(), 0L);
     }
 
     EventLog plus(List<ClusterEvent> news, Instant at) {
@@ -72,9 +76,11 @@ public record EventLog(
                     event.with()
                             .seq(++seq)
                             .id(UUID.randomUUID().toString())
-                            .time(WrittenMoment.utc(at))
+                            .time(IsoTimestamp.utc(at))
                             .episode(told.epoch())
-                            .reason(reason.substring(0, Math.min(reason.length(), LONGEST_REASON)))
+                            .reason(
+                                    reason.substring(
+                                            0, Math.min(reason.length(), MAX_REASON_LENGTH)))
                             .build());
             counted.merge(event.kind(), 1L, Long::sum);
         }

@@ -26,14 +26,16 @@ final class FailoverAnnouncer {
     private static final Duration LEASE_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final MemberName self;
-    private final Changes.Causes causes;
+    private final ClusterChangeDetector.StoredCauseLookup causes;
     private final LongFunction<@Nullable LeaseState> leases;
     private @Nullable Monotonic polledAt;
     private @Nullable LeaseState lease;
     private @Nullable LeaderChange failover;
 
     FailoverAnnouncer(
-            MemberName self, Changes.Causes causes, LongFunction<@Nullable LeaseState> leases) {
+            MemberName self,
+            ClusterChangeDetector.StoredCauseLookup causes,
+            LongFunction<@Nullable LeaseState> leases) {
         this.self = self;
         this.causes = causes;
         this.leases = leases;
@@ -78,7 +80,8 @@ final class FailoverAnnouncer {
                 .isPresent();
     }
 
-    private @Nullable LeaderChange detect(Told told, ClusterView view, Monotonic at, Instant now) {
+    private @Nullable LeaderChange detect(
+            PublishedState published, ClusterView view, Monotonic at, Instant now) {
         LeaderKey key = view.leader();
         if (key != null
                 && (polledAt == null || at.isAtOrAfter(polledAt.plus(LEASE_POLL_INTERVAL)))) {
@@ -87,20 +90,20 @@ final class FailoverAnnouncer {
         }
         var evidence = LeaderChange.Evidence.none(now.toEpochMilli()).withLease(lease);
         LeaderChange change = new LeaderChangeDetector(view, evidence).detect();
-        if (change == null || change.kind() != LeaderChange.Kind.FAILOVER) {
+        if (change == null || change.kind() != LeaderChange.LeaderChangeKind.FAILOVER) {
             return null;
         }
         boolean confirmed =
                 key == null
-                        ? endedUnplanned(told, view)
-                        : key.createRevision() == told.epoch()
-                                && change.phase() == LeaderChange.Phase.LEASE_EXPIRY;
+                        ? endedUnplanned(published, view)
+                        : key.createRevision() == published.epoch()
+                                && change.phase() == LeaderChange.LeaderChangePhase.LEASE_EXPIRY;
         return confirmed ? change : null;
     }
 
     /// A leader that has stepped down keeps its member key, and records its reason shortly after.
-    private boolean endedUnplanned(Told told, ClusterView view) {
-        LeaderTerm.Turn end = causes.endOf(told.epoch());
-        return end == null ? view.member(told.leader()) == null : !TermCauses.isPlanned(end);
+    private boolean endedUnplanned(PublishedState published, ClusterView view) {
+        LeaderTerm.Transition end = causes.endOf(published.epoch());
+        return end == null ? view.member(published.leader()) == null : !TermCauses.isPlanned(end);
     }
 }

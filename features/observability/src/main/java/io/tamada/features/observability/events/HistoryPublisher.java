@@ -23,10 +23,10 @@ public final class HistoryPublisher {
     public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final PatroniControlStore store;
-    private final EventKeeper events;
+    private final EventRecorder events;
     private final LeaderTerms terms;
-    private final ConfigNotes config;
-    private final Changes changes;
+    private final ConfigChangeRecorder config;
+    private final ClusterChangeDetector changes;
     private final FailoverAnnouncer announcer;
 
     /// @param leases reads the state of a lease from etcd.
@@ -34,15 +34,15 @@ public final class HistoryPublisher {
     public HistoryPublisher(
             MemberName self,
             PatroniControlStore store,
-            EventKeeper events,
+            EventRecorder events,
             LongFunction<@Nullable LeaseState> leases,
             UnaryOperator<String> whyGone,
             TimeSource clock) {
         this.store = store;
         this.events = events;
         this.terms = new LeaderTerms(self, new LeaderTerms.EtcdTerms(store), clock);
-        this.config = new ConfigNotes(at -> store.noteConfig(at, TIMEOUT) != null, clock);
-        this.changes = new Changes(new StoredCauses(), whyGone);
+        this.config = new ConfigChangeRecorder(at -> store.noteConfig(at, TIMEOUT) != null, clock);
+        this.changes = new ClusterChangeDetector(new StoredCauses(), whyGone);
         this.announcer = new FailoverAnnouncer(self, new StoredCauses(), leases);
     }
 
@@ -58,8 +58,8 @@ public final class HistoryPublisher {
         events.observed(snapshot);
     }
 
-    public void guardStruck(Instant at) {
-        terms.guardStruck(at);
+    public void guardFired(Instant at) {
+        terms.guardFired(at);
     }
 
     /// Writes whatever is pending. The terms come first, because the next leader waits only briefly
@@ -79,9 +79,9 @@ public final class HistoryPublisher {
         boolean _ = terms.flush();
     }
 
-    private final class StoredCauses implements Changes.Causes {
+    private final class StoredCauses implements ClusterChangeDetector.StoredCauseLookup {
         @Override
-        public LeaderTerm.@Nullable Turn endOf(long epoch) {
+        public LeaderTerm.@Nullable Transition endOf(long epoch) {
             return terms.endOf(epoch);
         }
 

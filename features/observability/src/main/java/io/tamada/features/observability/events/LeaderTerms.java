@@ -6,11 +6,11 @@ import io.tamada.core.decision.TermCauses;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
+import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.TimeSource;
-import io.tamada.dcs.DeadLeader;
+import io.tamada.dcs.DeadLeaderRelease;
 import io.tamada.dcs.PatroniControlStore;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.platform.runtime.IsoTimestamp;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,46 +27,46 @@ import org.jspecify.annotations.Nullable;
 /// One thread passes in the snapshots, which never waits for etcd. Another one calls [#flush].
 public final class LeaderTerms {
 
-    public static final String GUARD_STRUCK =
+    public static final String GUARD_FIRED =
             "the guard ended the server: no agent renewed its deadline";
 
     static final int KEPT = 50;
 
-    private static final Duration BETWEEN_READINGS = Duration.ofSeconds(5);
+    private static final Duration READ_INTERVAL = Duration.ofSeconds(5);
     private static final int ATTEMPTS_PER_FLUSH = 3;
     private static final int WAITING_LIMIT = 8;
 
     /// The terms in etcd.
-    interface Store {
-        PatroniControlStore.@Nullable Terms read();
+    interface LeaderTermStore {
+        PatroniControlStore.@Nullable StoredTerms read();
 
-        WriteOutcome write(List<LeaderTerm> terms, long seenRevision, long epoch);
+        WriteResult write(List<LeaderTerm> terms, long seenRevision, long epoch);
     }
 
-    record EtcdTerms(PatroniControlStore etcd) implements Store {
+    record EtcdTerms(PatroniControlStore etcd) implements LeaderTermStore {
         @Override
-        public PatroniControlStore.@Nullable Terms read() {
+        public PatroniControlStore.@Nullable StoredTerms read() {
             return etcd.leaderTerms(HistoryPublisher.TIMEOUT);
         }
 
         @Override
-        public WriteOutcome write(List<LeaderTerm> terms, long seenRevision, long epoch) {
+        public WriteResult write(List<LeaderTerm> terms, long seenRevision, long epoch) {
             return etcd.writeLeaderTerms(terms, seenRevision, epoch, HistoryPublisher.TIMEOUT);
         }
     }
 
     private final MemberName self;
-    private final Store store;
+    private final LeaderTermStore store;
     private final TermCauseTracker causes = new TermCauseTracker();
     private final PendingWrites waiting;
     private final AtomicBoolean readWanted = new AtomicBoolean(true);
     private volatile List<LeaderTerm> known = List.of();
     private @Nullable LeaderTerm own;
     private @Nullable LeaderTerm lastOwn;
-    private @Nullable Instant strike;
+    private @Nullable Instant fencedAt;
     private @Nullable Instant readAt;
 
-    LeaderTerms(MemberName self, Store store, TimeSource clock) {
+    LeaderTerms(MemberName self, LeaderTermStore store, TimeSource clock) {
         this.waiting = new PendingWrites(WAITING_LIMIT, clock);
         this.self = self;
         this.store = store;
@@ -90,24 +90,24 @@ public final class LeaderTerms {
             }
             case LeaderLease.Vacant _,
                     LeaderLease.HeldByOther _,
-                    LeaderLease.FormerLife _,
+                    LeaderLease.PreviousRun _,
                     LeaderLease.Unknown _ ->
                     ends(causes.end(snapshot, at));
         }
         causes.observed(snapshot);
-        strike(snapshot.lease(), key);
+        fencedAt(snapshot.lease(), key);
         List<LeaderTerm> seen = known;
         boolean isNew =
                 key != null && (seen.isEmpty() || seen.getLast().epoch() != key.createRevision());
-        if (isNew && (readAt == null || readAt.plus(BETWEEN_READINGS).isBefore(at))) {
+        if (isNew && (readAt == null || readAt.plus(READ_INTERVAL).isBefore(at))) {
             readAt = at;
             readWanted.set(true);
         }
     }
 
     /// The guard has fenced the server at this time.
-    void guardStruck(Instant at) {
-        strike = at;
+    void guardFired(Instant at) {
+        fencedAt = at;
     }
 
     /// Ends the term of an agent that is exiting, if the agent has decided to step down.
@@ -117,13 +117,13 @@ public final class LeaderTerms {
 
     /// If the guard has fenced the server during a term, the term ended at that time and for that
     /// reason. This replaces whatever the agent noticed when it resumed.
-    private void strike(LeaderLease lease, @Nullable LeaderKey key) {
-        Instant at = strike;
+    private void fencedAt(LeaderLease lease, @Nullable LeaderKey key) {
+        Instant at = fencedAt;
         if (at == null) {
             return;
         }
         switch (lease) {
-            case LeaderLease.Held _ -> strike = null;
+            case LeaderLease.Held _ -> fencedAt = null;
             case LeaderLease.Vacant _, LeaderLease.HeldByOther _ -> {
                 // The field is read once, because another thread may replace it.
                 List<LeaderTerm> all = known;
@@ -132,20 +132,20 @@ public final class LeaderTerms {
                     // The stored terms have not been read yet.
                     return;
                 }
-                strike = null;
+                fencedAt = null;
                 if (term != null
                         && (key == null || key.createRevision() != term.epoch())
                         && wasOn(term, at)) {
                     enqueue(
                             term.withEnded(
-                                    new LeaderTerm.Turn(
-                                            WrittenMoment.utc(at),
-                                            DeadLeader.GUARD,
-                                            GUARD_STRUCK,
+                                    new LeaderTerm.Transition(
+                                            IsoTimestamp.utc(at),
+                                            DeadLeaderRelease.GUARD,
+                                            GUARD_FIRED,
                                             "")));
                 }
             }
-            case LeaderLease.Unconfirmed _, LeaderLease.FormerLife _, LeaderLease.Unknown _ -> {
+            case LeaderLease.Unconfirmed _, LeaderLease.PreviousRun _, LeaderLease.Unknown _ -> {
                 // A later read of etcd will show whether the term has ended.
             }
         }
@@ -159,11 +159,11 @@ public final class LeaderTerms {
     }
 
     private static boolean wasOn(LeaderTerm term, Instant at) {
-        LeaderTerm.Turn ended = term.ended();
+        LeaderTerm.Transition ended = term.ended();
         try {
             return !at.isBefore(Instant.parse(term.began().at()))
                     && (ended == null
-                            || (!ended.rule().equals(DeadLeader.GUARD)
+                            || (!ended.rule().equals(DeadLeaderRelease.GUARD)
                                     && !at.isAfter(Instant.parse(ended.at()))));
         } catch (DateTimeException _) {
             return false;
@@ -189,7 +189,7 @@ public final class LeaderTerms {
         }
     }
 
-    private void ends(LeaderTerm.@Nullable Turn cause) {
+    private void ends(LeaderTerm.@Nullable Transition cause) {
         LeaderTerm term = own;
         if (term != null && cause != null) {
             own = null;
@@ -214,7 +214,7 @@ public final class LeaderTerms {
     }
 
     /// Reads from etcd why the term of this epoch ended. Returns null if no reason is recorded.
-    synchronized LeaderTerm.@Nullable Turn endOf(long epoch) {
+    synchronized LeaderTerm.@Nullable Transition endOf(long epoch) {
         refresh();
         return known.stream()
                 .filter(term -> term.epoch() == epoch)
@@ -223,7 +223,7 @@ public final class LeaderTerms {
                 .orElse(null);
     }
 
-    private PatroniControlStore.@Nullable Terms refresh() {
+    private PatroniControlStore.@Nullable StoredTerms refresh() {
         readWanted.set(false);
         var terms = store.read();
         if (terms != null) {
@@ -245,18 +245,18 @@ public final class LeaderTerms {
                 return true;
             }
             switch (store.write(next, seen.revision(), term.ended() == null ? term.epoch() : 0)) {
-                case WriteOutcome.Done _ -> {
+                case WriteResult.Done _ -> {
                     known = next;
                     return true;
                 }
-                case WriteOutcome.Refused _ -> {
+                case WriteResult.Refused _ -> {
                     if (refusedAt == seen.revision()) {
                         // No other member has written in between, so the leader key is gone.
                         return true;
                     }
                     refusedAt = seen.revision();
                 }
-                case WriteOutcome.Unknown _ -> {
+                case WriteResult.Unknown _ -> {
                     // The write may have been applied, which the next read will show.
                     return false;
                 }
@@ -272,7 +272,7 @@ public final class LeaderTerms {
             LeaderTerm other = next.get(i);
             if (other.epoch() == term.epoch() && other.leader().equals(term.leader())) {
                 // A restarted agent that has adopted the key does not know how it was acquired.
-                LeaderTerm.Turn began = other.began();
+                LeaderTerm.Transition began = other.began();
                 next.set(
                         i,
                         new LeaderTerm(

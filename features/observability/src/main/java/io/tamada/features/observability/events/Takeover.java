@@ -6,7 +6,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.postgres.ClientGate;
+import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.time.Monotonic;
@@ -34,16 +34,16 @@ record Takeover(
 
     static final Takeover NONE = new Takeover(null, null, null, null, null, null);
 
-    Takeover after(Snapshot turn) {
-        ClusterView view = turn.view();
-        ServerStatus status = turn.postgres().status();
+    Takeover after(Snapshot snapshot) {
+        ClusterView view = snapshot.view();
+        ServerStatus status = snapshot.postgres().status();
         if (view == null) {
             return this;
         }
         Takeover next =
-                switch (turn.lease()) {
+                switch (snapshot.lease()) {
                     case LeaderLease.HeldByOther _ -> NONE;
-                    case LeaderLease.Vacant _ -> (promoted == null ? this : NONE).raced(turn);
+                    case LeaderLease.Vacant _ -> (promoted == null ? this : NONE).raced(snapshot);
                     case LeaderLease.Held _ ->
                             status == null || status.inRecovery() ? this : served(status);
                     default -> this;
@@ -57,11 +57,11 @@ record Takeover(
 
     /// The last cycle without a leader has won, unless the answer of etcd to an earlier one was
     /// lost.
-    private Takeover raced(Snapshot turn) {
-        RuleId rule = turn.decision().rule();
-        return with().vacant(vacant == null ? turn.viewAt() : vacant)
+    private Takeover raced(Snapshot snapshot) {
+        RuleId rule = snapshot.decision().rule();
+        return with().vacant(vacant == null ? snapshot.viewAt() : vacant)
                 .wonBy(TermCauses.explainsStart(rule) ? rule : wonBy)
-                .won(turn.at())
+                .won(snapshot.at())
                 .build();
     }
 
@@ -78,7 +78,7 @@ record Takeover(
                 status.replication().stream()
                         .filter(standby -> standby.isStreaming() && standby.syncPriority() > 0)
                         .count();
-        return status.synchronous().gate() == ClientGate.OPEN
+        return status.synchronous().admission() == ClientAdmission.OPEN
                 && confirming >= StandbyNames.parse(status.synchronous().standbyNames()).count();
     }
 

@@ -7,8 +7,8 @@ import io.tamada.core.decision.TermCauses;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
-import io.tamada.features.observability.journal.Event;
-import io.tamada.platform.runtime.WrittenMoment;
+import io.tamada.features.observability.journal.JournalEntry;
+import io.tamada.platform.runtime.IsoTimestamp;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +54,16 @@ final class TermCauseTracker {
     }
 
     /// The cause of a term that has just started.
-    LeaderTerm.Turn start(Instant at) {
+    LeaderTerm.Transition start(Instant at) {
         return acquisition == null
                 ? withoutRule(at, TermCauses.LOCK_ACQUIRED, "")
-                : turn(acquisition, at);
+                : transition(acquisition, at);
     }
 
     /// The cause of a term that this snapshot shows to be over.
-    LeaderTerm.Turn end(Snapshot snapshot, Instant at) {
+    LeaderTerm.Transition end(Snapshot snapshot, Instant at) {
         if (stepDown != null) {
-            return turn(stepDown, at);
+            return transition(stepDown, at);
         }
         String failure = storeFailure == null ? snapshot.storeFailure() : storeFailure;
         String because = failure == null ? "" : "etcd did not answer: " + failure;
@@ -77,20 +77,20 @@ final class TermCauseTracker {
     }
 
     /// The cause for an agent that exits as the leader; null if it has not decided to step down.
-    LeaderTerm.@Nullable Turn endAtExit(Instant at) {
-        return stepDown == null ? null : turn(stepDown, at);
+    LeaderTerm.@Nullable Transition endAtExit(Instant at) {
+        return stepDown == null ? null : transition(stepDown, at);
     }
 
-    private static LeaderTerm.Turn turn(Decision decision, Instant at) {
-        return new LeaderTerm.Turn(
-                WrittenMoment.utc(at),
+    private static LeaderTerm.Transition transition(Decision decision, Instant at) {
+        return new LeaderTerm.Transition(
+                IsoTimestamp.utc(at),
                 decision.rule().code(),
-                decision.rule().sentence(),
-                Event.clean(decision.because()));
+                decision.rule().message(),
+                JournalEntry.clean(decision.because()));
     }
 
-    private static LeaderTerm.Turn withoutRule(Instant at, String sentence, String because) {
-        return new LeaderTerm.Turn(
-                WrittenMoment.utc(at), TermCauses.LEASE, sentence, Event.clean(because));
+    private static LeaderTerm.Transition withoutRule(Instant at, String message, String because) {
+        return new LeaderTerm.Transition(
+                IsoTimestamp.utc(at), TermCauses.LEASE, message, JournalEntry.clean(because));
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.features.observability.events;
 
 import io.tamada.config.Webhook;
-import io.tamada.features.observability.events.DroppedEvents.Reason;
+import io.tamada.features.observability.events.DroppedEvents.DropReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,13 +35,13 @@ final class WebhookQueue {
     private static final int PROBES_PER_RETRY = 10;
 
     /// An event that waits for delivery.
-    static final class Entry {
+    static final class QueuedEvent {
         final ClusterEvent event;
         private final EventLog.Cursor previous;
         private int ambiguousFailures;
         private boolean overtaken;
 
-        private Entry(ClusterEvent event, EventLog.Cursor previous) {
+        private QueuedEvent(ClusterEvent event, EventLog.Cursor previous) {
             this.event = event;
             this.previous = previous;
         }
@@ -49,8 +49,8 @@ final class WebhookQueue {
 
     private final String name;
     private final DroppedEvents dropped;
-    private final List<Entry> entries = new ArrayList<>();
-    private final Queue<Entry> probes = new ArrayDeque<>();
+    private final List<QueuedEvent> entries = new ArrayList<>();
+    private final Queue<QueuedEvent> probes = new ArrayDeque<>();
 
     /// The newest event that was taken from the log, or null before the first call of [#fill].
     private EventLog.@Nullable Cursor taken;
@@ -84,13 +84,13 @@ final class WebhookQueue {
             boolean wanted = hook.kinds().isEmpty() || hook.kinds().contains(event.kind());
             if (wanted
                     && entries.stream().noneMatch(entry -> entry.event.id().equals(event.id()))) {
-                entries.add(new Entry(event, cursor));
+                entries.add(new QueuedEvent(event, cursor));
             }
             cursor = new EventLog.Cursor(event.seq(), event.id());
         }
         taken = cursor;
         while (entries.size() > CAPACITY) {
-            drop(entries.getFirst(), Reason.OVERFLOW, CAPACITY + " newer events are waiting");
+            drop(entries.getFirst(), DropReason.OVERFLOW, CAPACITY + " newer events are waiting");
         }
         dropAllIfDisabled();
     }
@@ -113,29 +113,29 @@ final class WebhookQueue {
     }
 
     /// The event to send next, or null if none is waiting.
-    @Nullable Entry next() {
+    @Nullable QueuedEvent next() {
         return probes.isEmpty() && !entries.isEmpty() ? entries.getFirst() : probes.peek();
     }
 
     /// Records the result of an attempt.
     ///
     /// @return the delay before the next attempt.
-    Duration attempted(Entry entry, WebhookResult result) {
+    Duration attempted(QueuedEvent entry, WebhookResult result) {
         boolean wasProbe = probes.remove(entry);
         switch (result.kind()) {
             case DELIVERED -> delivered(entry);
-            case REFUSED -> drop(entry, Reason.REFUSED, result.detail());
+            case REFUSED -> drop(entry, DropReason.REFUSED, result.detail());
             case GONE -> disable();
             case UNAVAILABLE -> probes.clear();
             case REJECTED, SERVER_ERROR -> failedAmbiguously(entry, result, wasProbe);
         }
         boolean mustWait =
-                result.kind() == WebhookResult.Kind.UNAVAILABLE
+                result.kind() == WebhookResult.DeliveryStatus.UNAVAILABLE
                         || (probes.isEmpty() && result.isAmbiguous() && entries.contains(entry));
         return mustWait ? backOff(result) : Duration.ZERO;
     }
 
-    private void delivered(Entry entry) {
+    private void delivered(QueuedEvent entry) {
         entries.subList(0, Math.max(0, entries.indexOf(entry)))
                 .forEach(earlier -> earlier.overtaken = true);
         entries.remove(entry);
@@ -146,14 +146,14 @@ final class WebhookQueue {
         backoffSeconds = 0;
     }
 
-    private void failedAmbiguously(Entry entry, WebhookResult result, boolean wasProbe) {
+    private void failedAmbiguously(QueuedEvent entry, WebhookResult result, boolean wasProbe) {
         entry.ambiguousFailures++;
         int limit =
-                result.kind() == WebhookResult.Kind.REJECTED
+                result.kind() == WebhookResult.DeliveryStatus.REJECTED
                         ? REJECTIONS_BEFORE_PROBING
                         : SERVER_ERRORS_BEFORE_PROBING;
         if (entry.overtaken && entry.ambiguousFailures > 1) {
-            drop(entry, Reason.REFUSED, result.detail() + " but has accepted a later event");
+            drop(entry, DropReason.REFUSED, result.detail() + " but has accepted a later event");
         } else if (!wasProbe && entry.ambiguousFailures >= limit) {
             entries.stream()
                     .skip(1)
@@ -182,11 +182,11 @@ final class WebhookQueue {
 
     private void dropAllIfDisabled() {
         while (disabled && !entries.isEmpty()) {
-            drop(entries.getFirst(), Reason.GONE, "the webhook is disabled after status 410");
+            drop(entries.getFirst(), DropReason.GONE, "the webhook is disabled after status 410");
         }
     }
 
-    private void drop(Entry entry, Reason reason, String detail) {
+    private void drop(QueuedEvent entry, DropReason reason, String detail) {
         probes.remove(entry);
         if (entries.remove(entry)) {
             dropped.notDelivered(name, reason, entry.event, detail);

@@ -99,7 +99,7 @@ final class WebhookRequest {
             throws IOException, GeneralSecurityException {
         String now = Long.toString(Instant.now().getEpochSecond());
         String contentType =
-                hook.format() == Webhook.Format.SLACK
+                hook.format() == Webhook.WebhookFormat.SLACK
                         ? "application/json"
                         : "application/cloudevents+json";
         WebRequest request =
@@ -125,10 +125,10 @@ final class WebhookRequest {
                 response.status(), response.headers().get("retry-after"), Instant.now());
     }
 
-    static String body(Webhook.Format format, String scope, ClusterEvent event) {
+    static String body(Webhook.WebhookFormat format, String scope, ClusterEvent event) {
         ObjectNode json = ApiJson.MAPPER.createObjectNode();
-        if (format == Webhook.Format.SLACK) {
-            String text = "%s, %s: %s".formatted(scope, event.kind(), event.sentence());
+        if (format == Webhook.WebhookFormat.SLACK) {
+            String text = "%s, %s: %s".formatted(scope, event.kind(), event.message());
             return json.put(
                             "text",
                             text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"))

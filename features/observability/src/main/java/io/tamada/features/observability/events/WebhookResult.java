@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param detail describes the result for the log; it never contains the URL.
 /// @param retryAfter the delay that the receiver has requested, or zero.
-record WebhookResult(Kind kind, String detail, Duration retryAfter) {
+record WebhookResult(DeliveryStatus kind, String detail, Duration retryAfter) {
 
     /// A mistaken header must not suspend a webhook for days.
     static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
 
-    enum Kind {
+    enum DeliveryStatus {
         DELIVERED,
         /// The receiver is unreachable or overloaded. The event is not at fault.
         UNAVAILABLE,
@@ -30,7 +30,7 @@ record WebhookResult(Kind kind, String detail, Duration retryAfter) {
     }
 
     static WebhookResult unavailable(String detail) {
-        return new WebhookResult(Kind.UNAVAILABLE, detail, Duration.ZERO);
+        return new WebhookResult(DeliveryStatus.UNAVAILABLE, detail, Duration.ZERO);
     }
 
     /// @param retryAfter the value of the `Retry-After` header, or null.
@@ -39,21 +39,24 @@ record WebhookResult(Kind kind, String detail, Duration retryAfter) {
         return new WebhookResult(kind(status, delay), "the receiver answered " + status, delay);
     }
 
-    private static Kind kind(int status, Duration delay) {
+    private static DeliveryStatus kind(int status, Duration delay) {
         if (status / 100 == 2) {
-            return Kind.DELIVERED;
+            return DeliveryStatus.DELIVERED;
         }
         if (status == 410) {
-            return Kind.GONE;
+            return DeliveryStatus.GONE;
         }
         if (delay.isPositive()) {
-            return Kind.UNAVAILABLE;
+            return DeliveryStatus.UNAVAILABLE;
         }
         return switch (status) {
-            case 400, 413, 415, 422 -> Kind.REFUSED;
-            case 407, 408, 425, 429 -> Kind.UNAVAILABLE;
-            case 500 -> Kind.SERVER_ERROR;
-            default -> status >= 300 && status < 500 ? Kind.REJECTED : Kind.UNAVAILABLE;
+            case 400, 413, 415, 422 -> DeliveryStatus.REFUSED;
+            case 407, 408, 425, 429 -> DeliveryStatus.UNAVAILABLE;
+            case 500 -> DeliveryStatus.SERVER_ERROR;
+            default ->
+                    status >= 300 && status < 500
+                            ? DeliveryStatus.REJECTED
+                            : DeliveryStatus.UNAVAILABLE;
         };
     }
 
@@ -78,6 +81,6 @@ record WebhookResult(Kind kind, String detail, Duration retryAfter) {
 
     /// Whether only the fate of other events can show if this event is at fault.
     boolean isAmbiguous() {
-        return kind == Kind.REJECTED || kind == Kind.SERVER_ERROR;
+        return kind == DeliveryStatus.REJECTED || kind == DeliveryStatus.SERVER_ERROR;
     }
 }

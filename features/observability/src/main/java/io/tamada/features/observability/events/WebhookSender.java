@@ -60,11 +60,11 @@ final class WebhookSender {
         return completed == null ? log : log.deliveredTo(hook.name(), completed);
     }
 
-    private record Attempt(Webhook hook, WebhookQueue.Entry entry) {}
+    private record DeliveryAttempt(Webhook hook, WebhookQueue.QueuedEvent entry) {}
 
     private void run() {
         try {
-            for (Attempt attempt = awaitNext(); attempt != null; attempt = awaitNext()) {
+            for (DeliveryAttempt attempt = awaitNext(); attempt != null; attempt = awaitNext()) {
                 finish(attempt, transport.apply(attempt.hook(), attempt.entry().event));
                 onProgress.run();
             }
@@ -78,12 +78,14 @@ final class WebhookSender {
     }
 
     /// Waits until the next attempt is due. Returns null if the thread is to exit.
-    private synchronized @Nullable Attempt awaitNext() {
+    private synchronized @Nullable DeliveryAttempt awaitNext() {
         try {
-            for (WebhookQueue.Entry entry = queue.next(); entry != null; entry = queue.next()) {
+            for (WebhookQueue.QueuedEvent entry = queue.next();
+                    entry != null;
+                    entry = queue.next()) {
                 long remainingNanos = nextAttemptNanos - System.nanoTime();
                 if (remainingNanos <= 0) {
-                    return new Attempt(hook, entry);
+                    return new DeliveryAttempt(hook, entry);
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
             }
@@ -95,7 +97,7 @@ final class WebhookSender {
     }
 
     /// The result of an attempt does not apply to a configuration that has changed meanwhile.
-    private synchronized void finish(Attempt attempt, WebhookResult result) {
+    private synchronized void finish(DeliveryAttempt attempt, WebhookResult result) {
         if (attempt.hook().equals(hook)) {
             nextAttemptNanos =
                     System.nanoTime() + queue.attempted(attempt.entry(), result).toNanos();

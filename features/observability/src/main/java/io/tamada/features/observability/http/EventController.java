@@ -19,7 +19,7 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
-import io.tamada.rest.http.Answer;
+import io.tamada.rest.http.ReadResponse;
 import jakarta.inject.Named;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -62,7 +62,7 @@ final class EventController {
                         : cursor(after).advance(features.find(EventSource.class)).stream()
                                 .map(ClusterEvent::json)
                                 .toList();
-        return Answer.json(
+        return ReadResponse.json(
                         200,
                         ("[" + String.join(",\n", events) + "]").getBytes(StandardCharsets.UTF_8))
                 .toResponse();

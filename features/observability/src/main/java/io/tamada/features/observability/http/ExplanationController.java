@@ -64,6 +64,6 @@ final class ExplanationController {
     }
 
     private static ProblemException noClusterView() {
-        return ProblemException.unavailable(HealthVerdict.NO_CLUSTER_VIEW.sentence());
+        return ProblemException.unavailable(HealthVerdict.NO_CLUSTER_VIEW.message());
     }
 }

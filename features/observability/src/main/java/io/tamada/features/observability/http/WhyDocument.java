@@ -54,11 +54,11 @@ public record WhyDocument(
     /// The time at which a term began or ended, and the rule that caused it.
     public record TermBoundary(String at, String rule, String sentence, @Nullable String because) {
 
-        static TermBoundary of(LeaderTerm.Turn transition) {
+        static TermBoundary of(LeaderTerm.Transition transition) {
             return new TermBoundary(
                     transition.at(),
                     transition.rule(),
-                    transition.sentence(),
+                    transition.message(),
                     transition.because().isEmpty() ? null : transition.because());
         }
     }
@@ -78,7 +78,7 @@ public record WhyDocument(
                 now.truncatedTo(ChronoUnit.MILLIS),
                 new CurrentDecision(
                         decision.rule().code(),
-                        decision.rule().sentence(),
+                        decision.rule().message(),
                         decision.because().isEmpty() ? null : decision.because(),
                         since == null ? null : since.truncatedTo(ChronoUnit.MILLIS)),
                 snapshot.lease() instanceof LeaderLease.Held,

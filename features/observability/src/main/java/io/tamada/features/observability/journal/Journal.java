@@ -72,7 +72,7 @@ public final class Journal {
                 .anyMatch(line -> !ApiJson.parse(line).path("what").asText().equals("ended"));
     }
 
-    public void add(Event event) {
+    public void add(JournalEntry event) {
         synchronized (shown) {
             String line = event.line(number.incrementAndGet());
             show(line);
@@ -123,7 +123,9 @@ public final class Journal {
     private void accountForLost() throws IOException {
         long count = lost.get();
         if (count > 0) {
-            Event gap = new Event(Instant.now(), Event.Kind.LOST, Map.of("lines", count));
+            JournalEntry gap =
+                    new JournalEntry(
+                            Instant.now(), JournalEntry.EntryKind.LOST, Map.of("lines", count));
             sink.write(gap.line(number.incrementAndGet()));
             lost.addAndGet(-count);
         }

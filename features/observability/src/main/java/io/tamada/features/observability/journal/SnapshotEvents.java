@@ -6,7 +6,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotEvents {
 
     /// Matches WAL positions, durations and counts, which change constantly.
-    private static final Pattern FIGURES = Pattern.compile("[0-9A-F]+/[0-9A-F]+|[0-9]+");
+    private static final Pattern NUMBERS = Pattern.compile("[0-9A-F]+/[0-9A-F]+|[0-9]+");
 
     private static final Duration WINDOW = Duration.ofMinutes(1);
-    private static final int MOST_IN_WINDOW = 5;
+    private static final int MAX_IN_WINDOW = 5;
     private static final int KINDS_REMEMBERED = 64;
 
     /// How often the same entry has occurred in the current window.
@@ -43,7 +43,7 @@ public final class SnapshotEvents {
                 }
             };
     private @Nullable Snapshot previous;
-    private Set<Cause> symptoms = Set.of();
+    private Set<IncidentCause> symptoms = Set.of();
     private volatile @Nullable RuleStart ruleStart;
 
     private record RuleStart(RuleId rule, Instant at) {}
@@ -56,8 +56,8 @@ public final class SnapshotEvents {
     }
 
     /// @param at the time of the snapshot by the wall clock.
-    public List<Event> news(Snapshot snapshot, Instant at) {
-        List<Event> events = new ArrayList<>();
+    public List<JournalEntry> changes(Snapshot snapshot, Instant at) {
+        List<JournalEntry> events = new ArrayList<>();
         causes(snapshot, at, events);
         leader(snapshot, at, events);
         operation(snapshot, at, events);
@@ -66,7 +66,7 @@ public final class SnapshotEvents {
         return events;
     }
 
-    private void causes(Snapshot snapshot, Instant at, List<Event> events) {
+    private void causes(Snapshot snapshot, Instant at, List<JournalEntry> events) {
         var found = Symptoms.of(Objects.requireNonNullElse(previous, snapshot), snapshot);
         found.forEach(
                 (cause, detail) -> {
@@ -77,7 +77,7 @@ public final class SnapshotEvents {
         symptoms = found.keySet();
     }
 
-    private void leader(Snapshot snapshot, Instant at, List<Event> events) {
+    private void leader(Snapshot snapshot, Instant at, List<JournalEntry> events) {
         ClusterView before = previous == null ? null : previous.view();
         ClusterView view = snapshot.view();
         String leader = leaderIn(view);
@@ -93,49 +93,49 @@ public final class SnapshotEvents {
             fields.put("before", former);
         }
         fields.put("timeline", view.history().current().id());
-        events.add(new Event(at, Event.Kind.LEADER, fields));
+        events.add(new JournalEntry(at, JournalEntry.EntryKind.LEADER, fields));
     }
 
-    private void operation(Snapshot snapshot, Instant at, List<Event> events) {
-        Operation operation = snapshot.postgres().operation();
-        if (previous != null && operation.equals(previous.postgres().operation())) {
+    private void operation(Snapshot snapshot, Instant at, List<JournalEntry> events) {
+        ServerTask task = snapshot.postgres().task();
+        if (previous != null && task.equals(previous.postgres().task())) {
             return;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
-        switch (operation) {
-            case Operation.Succeeded(Operation.Kind kind, _) -> {
-                fields.put("operation", word(kind));
+        switch (task) {
+            case ServerTask.Succeeded(ServerTask.TaskKind kind, _) -> {
+                fields.put("operation", label(kind));
                 fields.put("result", "succeeded");
             }
-            case Operation.Failed(Operation.Kind kind, _, String reason, int attempt) -> {
-                fields.put("operation", word(kind));
+            case ServerTask.Failed(ServerTask.TaskKind kind, _, String reason, int attempt) -> {
+                fields.put("operation", label(kind));
                 fields.put("result", "failed");
                 fields.put("reason", reason);
                 fields.put("attempt", attempt);
             }
-            case Operation.None _, Operation.Running _ -> {
+            case ServerTask.None _, ServerTask.Running _ -> {
                 return;
             }
         }
         if (isRare("operation " + fields.get("operation") + fields.get("reason"), at)) {
-            events.add(new Event(at, Event.Kind.OPERATION, fields));
+            events.add(new JournalEntry(at, JournalEntry.EntryKind.OPERATION, fields));
         }
     }
 
-    private void decision(Snapshot snapshot, Instant at, List<Event> events) {
+    private void decision(Snapshot snapshot, Instant at, List<JournalEntry> events) {
         RuleId rule = snapshot.decision().rule();
         String because = snapshot.decision().because();
         if (since(rule) == null) {
             ruleStart = new RuleStart(rule, at);
         }
-        String decision = withoutFigures(snapshot);
-        if ((previous != null && decision.equals(withoutFigures(previous)))
+        String decision = withoutNumbers(snapshot);
+        if ((previous != null && decision.equals(withoutNumbers(previous)))
                 || !isRare(decision, at)) {
             return;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("rule", rule.code());
-        fields.put("sentence", rule.sentence());
+        fields.put("sentence", rule.message());
         if (!because.isEmpty()) {
             fields.put("because", because);
         }
@@ -149,12 +149,12 @@ public final class SnapshotEvents {
         if (leader != null) {
             fields.put("leader", leader);
         }
-        events.add(new Event(at, Event.Kind.DECISION, fields));
+        events.add(new JournalEntry(at, JournalEntry.EntryKind.DECISION, fields));
     }
 
-    private static String withoutFigures(Snapshot snapshot) {
+    private static String withoutNumbers(Snapshot snapshot) {
         Decision decision = snapshot.decision();
-        return decision.rule().code() + " " + FIGURES.matcher(decision.because()).replaceAll("#");
+        return decision.rule().code() + " " + NUMBERS.matcher(decision.because()).replaceAll("#");
     }
 
     private static @Nullable String leaderIn(@Nullable ClusterView view) {
@@ -168,10 +168,10 @@ public final class SnapshotEvents {
             return true;
         }
         frequencies.put(line, new Frequency(seen.since(), seen.times() + 1));
-        return seen.times() < MOST_IN_WINDOW;
+        return seen.times() < MAX_IN_WINDOW;
     }
 
-    static String word(Enum<?> constant) {
+    static String label(Enum<?> constant) {
         return constant.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
     }
 }

@@ -4,9 +4,9 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.time.Monotonic;
 import java.util.EnumMap;
 import java.util.Map;
@@ -17,55 +17,56 @@ final class Symptoms {
     private Symptoms() {}
 
     /// Returns the problems that are present in the later snapshot, each with its details.
-    static Map<Cause, String> of(Snapshot before, Snapshot turn) {
-        Map<Cause, String> found = new EnumMap<>(Cause.class);
-        LocalPostgres postgres = turn.postgres();
+    static Map<IncidentCause, String> of(Snapshot before, Snapshot snapshot) {
+        Map<IncidentCause, String> found = new EnumMap<>(IncidentCause.class);
+        LocalPostgres postgres = snapshot.postgres();
         if (postgres.process() instanceof ServerProcess.Down(boolean crashed, _, _)
                 && crashed
                 && !before.postgres().isDown()
-                && !wasFenced(before, turn)) {
-            found.put(Cause.POSTMASTER_DIED, "");
+                && !wasFenced(before, snapshot)) {
+            found.put(IncidentCause.POSTMASTER_DIED, "");
         }
-        if (postgres.shutSince() != null) {
-            found.put(Cause.POSTMASTER_HANGS, "");
+        if (postgres.refusingSince() != null) {
+            found.put(IncidentCause.POSTMASTER_HANGS, "");
         } else if (postgres.loginFailure() != null) {
-            found.put(Cause.LOGINS_FAIL, postgres.loginFailure().reason());
+            found.put(IncidentCause.LOGINS_FAIL, postgres.loginFailure().reason());
         }
         String disk = postgres.storage().whyNoPrimary();
         if (disk != null) {
-            found.put(Cause.STORAGE, disk);
+            found.put(IncidentCause.STORAGE, disk);
         }
-        if (postgres.operation() instanceof Operation.Failed failed && failed.attempt() == 1) {
+        if (postgres.task() instanceof ServerTask.Failed failed && failed.attempt() == 1) {
             found.put(
-                    Cause.OPERATION_FAILED,
-                    SnapshotEvents.word(failed.kind()) + ": " + failed.reason());
+                    IncidentCause.OPERATION_FAILED,
+                    SnapshotEvents.label(failed.kind()) + ": " + failed.reason());
         }
-        RecoveryProgress.Trouble trouble = postgres.recoveryProgress().trouble();
-        if (trouble != null && trouble.kind() == RecoveryProgress.Trouble.Kind.WAL_REMOVED) {
-            found.put(Cause.WAL_GONE, trouble.reason());
+        RecoveryProgress.RecoveryProblem problem = postgres.recoveryProgress().problem();
+        if (problem != null
+                && problem.kind() == RecoveryProgress.RecoveryProblem.ProblemKind.WAL_REMOVED) {
+            found.put(IncidentCause.WAL_GONE, problem.reason());
         }
-        if (turn.storeFailure() != null && turn.view() != null) {
-            found.put(Cause.ETCD_SILENT, turn.storeFailure());
+        if (snapshot.storeFailure() != null && snapshot.view() != null) {
+            found.put(IncidentCause.ETCD_SILENT, snapshot.storeFailure());
         }
         if (before.view() != null
-                && turn.view() != null
-                && turn.view().revision() < before.view().revision()) {
+                && snapshot.view() != null
+                && snapshot.view().revision() < before.view().revision()) {
             found.put(
-                    Cause.ETCD_WENT_BACK,
+                    IncidentCause.ETCD_WENT_BACK,
                     "it was at revision %d and is at %d"
-                            .formatted(before.view().revision(), turn.view().revision()));
+                            .formatted(before.view().revision(), snapshot.view().revision()));
         }
-        if (turn.decision().rule() == RuleId.SWITCHOVER_HANDS_OVER) {
-            found.put(Cause.SWITCHOVER, turn.decision().because());
+        if (snapshot.decision().rule() == RuleId.SWITCHOVER_HANDS_OVER) {
+            found.put(IncidentCause.SWITCHOVER, snapshot.decision().because());
         }
         return found;
     }
 
     /// A server that was fenced is the effect of a problem, and not its cause.
-    private static boolean wasFenced(Snapshot before, Snapshot turn) {
+    private static boolean wasFenced(Snapshot before, Snapshot snapshot) {
         return switch (before.lease()) {
             case LeaderLease.Held(Monotonic until) ->
-                    turn.at().isAtOrAfter(turn.timing().quitBy(until));
+                    snapshot.at().isAtOrAfter(snapshot.timing().quitBy(until));
             default -> before.postgres().mayBePrimary() && !before.config().pause();
         };
     }

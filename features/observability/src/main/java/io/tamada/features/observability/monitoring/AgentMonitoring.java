@@ -14,7 +14,7 @@ import io.tamada.features.api.FeatureContext;
 import io.tamada.features.observability.events.EventLog;
 import io.tamada.features.observability.monitoring.ClusterOverview.HealthSummary;
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,11 +69,13 @@ public final class AgentMonitoring {
         return etcd == null ? null : EtcdHealth.check(etcd.cluster(), etcd::unreachable);
     }
 
-    public void observed(Snapshot turn) {
-        trend.observed(turn);
-        if (turn.view() != null) {
+    public void observed(Snapshot snapshot) {
+        trend.observed(snapshot);
+        if (snapshot.view() != null) {
             predecessors.observed(
-                    turn.view(), LeaderChange.Evidence.none(System.currentTimeMillis()), turn.at());
+                    snapshot.view(),
+                    LeaderChange.Evidence.none(System.currentTimeMillis()),
+                    snapshot.at());
         }
     }
 
@@ -84,17 +86,17 @@ public final class AgentMonitoring {
         proxies.checked(proxy, state, context.clock().now());
     }
 
-    /// @param turn a snapshot that has a view of the cluster.
+    /// @param snapshot a snapshot that has a view of the cluster.
     /// @param cluster the document `/cluster` of the same snapshot.
-    public ClusterOverview overview(Snapshot turn, JsonNode cluster) {
+    public ClusterOverview overview(Snapshot snapshot, JsonNode cluster) {
         Monotonic now = context.clock().now();
-        ClusterView view = Objects.requireNonNull(turn.view());
+        ClusterView view = Objects.requireNonNull(snapshot.view());
         LeaderKey leader = view.leader();
         EventLog log = events.get();
-        Map<String, WebQuestions.Outcome> answers = live.latest(view.members());
+        Map<String, WebRequests.WebResult> answers = live.latest(view.members());
         Overview assessment =
                 new Overview(
-                        turn,
+                        snapshot,
                         answers,
                         evidence(view, answers, now),
                         etcdPoll.latest(this::etcdHealth),
@@ -112,7 +114,7 @@ public final class AgentMonitoring {
         return new ClusterOverview(
                 members,
                 view.revision(),
-                turn.timing().ttl().toSeconds(),
+                snapshot.timing().ttl().toSeconds(),
                 log.last(),
                 leader == null ? null : leader.name().value(),
                 assessment.leaderChange(),
@@ -120,12 +122,12 @@ public final class AgentMonitoring {
                 health.health(),
                 health.sentence(),
                 Instant.now(),
-                Objects.requireNonNullElse(turn.viewAt(), now).until(now).toMillis(),
+                Objects.requireNonNullElse(snapshot.viewAt(), now).until(now).toMillis(),
                 context.settings().rest().authentication() != null,
                 leader == null ? null : termStart(leader),
                 context.settings().etcd3().hosts().stream().map(Object::toString).toList(),
                 proxies.list(now),
-                turn.config().pooling().enabled() ? livePoolers.list(view.members()) : null,
+                snapshot.config().pooling().enabled() ? livePoolers.list(view.members()) : null,
                 trend.samples(now),
                 Overview.fieldsExcept(cluster, "members"));
     }
@@ -139,7 +141,7 @@ public final class AgentMonitoring {
     }
 
     private LeaderChange.Evidence evidence(
-            ClusterView view, Map<String, WebQuestions.Outcome> answers, Monotonic now) {
+            ClusterView view, Map<String, WebRequests.WebResult> answers, Monotonic now) {
         LeaderKey key = view.leader();
         LeaderChange.Evidence evidence =
                 Overview.withAnswers(

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// somebody reads its result, and no more often for ten readers than for one.
 final class BackgroundPoll<T> {
 
-    private record Result<T>(Monotonic at, @Nullable T value) {}
+    private record PolledValue<T>(Monotonic at, @Nullable T value) {}
 
     private final TimeSource clock;
     private final Executor executor;
     private final Duration interval;
     private final Duration maxAge;
     private final AtomicBoolean running = new AtomicBoolean();
-    private volatile @Nullable Result<T> last;
+    private volatile @Nullable PolledValue<T> last;
 
     BackgroundPoll(TimeSource clock, Executor executor, Duration interval, Duration maxAge) {
         this.clock = clock;
@@ -33,11 +33,11 @@ final class BackgroundPoll<T> {
         if (!isYoungerThan(last, interval) && running.compareAndSet(false, true)) {
             executor.execute(() -> run(query));
         }
-        Result<T> result = last;
+        PolledValue<T> result = last;
         return result != null && isYoungerThan(result, maxAge) ? result.value() : null;
     }
 
-    private boolean isYoungerThan(@Nullable Result<T> result, Duration age) {
+    private boolean isYoungerThan(@Nullable PolledValue<T> result, Duration age) {
         return result != null && clock.now().isBefore(result.at().plus(age));
     }
 
@@ -46,7 +46,7 @@ final class BackgroundPoll<T> {
         try {
             value = query.get();
         } finally {
-            last = new Result<>(clock.now(), value);
+            last = new PolledValue<>(clock.now(), value);
             running.set(false);
         }
     }

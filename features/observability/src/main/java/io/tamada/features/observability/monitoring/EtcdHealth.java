@@ -2,9 +2,9 @@ package io.tamada.features.observability.monitoring;
 
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -26,11 +26,11 @@ record EtcdHealth(int voters, List<String> unreachable) {
     ///
     /// @param status queries the member at one client URL.
     static EtcdHealth check(
-            Reply<Members> list,
-            Function<String, Reply<Status>> status,
+            EtcdResult<Members> list,
+            Function<String, EtcdResult<EtcdMemberStatus>> status,
             Supplier<List<String>> unreachableEndpoints) {
         List<EtcdMember> voters =
-                list instanceof Reply.Done<Members>(Members members)
+                list instanceof EtcdResult.Done<Members>(Members members)
                         ? members.members().stream().filter(member -> !member.learner()).toList()
                         : List.of();
         List<String> down =
@@ -39,7 +39,7 @@ record EtcdHealth(int voters, List<String> unreachable) {
                                 voter ->
                                         voter.clientUrls().stream()
                                                 .map(status)
-                                                .noneMatch(Reply.Done.class::isInstance))
+                                                .noneMatch(EtcdResult.Done.class::isInstance))
                         .map(
                                 voter ->
                                         voter.name().isEmpty()
@@ -63,7 +63,7 @@ record EtcdHealth(int voters, List<String> unreachable) {
     }
 
     /// @param displayName converts the name of an etcd member to the name of its node.
-    String sentence(UnaryOperator<String> displayName) {
+    String message(UnaryOperator<String> displayName) {
         String names =
                 unreachable.stream().map(displayName).sorted().collect(Collectors.joining(", "));
         if (voters == 0) {

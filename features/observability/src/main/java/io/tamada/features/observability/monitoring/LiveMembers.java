@@ -2,7 +2,7 @@ package io.tamada.features.observability.monitoring;
 
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,32 +17,32 @@ final class LiveMembers {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
-    private final WebQuestions web;
+    private final WebRequests web;
     private final String path;
-    private final BackgroundPoll<Map<String, WebQuestions.Outcome>> poll;
+    private final BackgroundPoll<Map<String, WebRequests.WebResult>> poll;
 
     /// @param path the path that is requested from each member.
-    LiveMembers(WebQuestions web, String path, TimeSource clock, Executor executor) {
+    LiveMembers(WebRequests web, String path, TimeSource clock, Executor executor) {
         this.web = web;
         this.path = path;
         this.poll = new BackgroundPoll<>(clock, executor, POLL_INTERVAL, MAX_AGE);
     }
 
     /// The last answers, by name. The next round begins in the background.
-    Map<String, WebQuestions.Outcome> latest(List<Member> members) {
+    Map<String, WebRequests.WebResult> latest(List<Member> members) {
         return Objects.requireNonNullElse(poll.latest(() -> query(members)), Map.of());
     }
 
-    private Map<String, WebQuestions.Outcome> query(List<Member> members) {
-        List<WebQuestions.Outcome> outcomes =
+    private Map<String, WebRequests.WebResult> query(List<Member> members) {
+        List<WebRequests.WebResult> results =
                 web.get(
                         members.stream()
                                 .map(member -> member.apiUrl().replaceFirst("/patroni$", path))
                                 .toList(),
                         TIMEOUT);
-        Map<String, WebQuestions.Outcome> answers = new HashMap<>();
+        Map<String, WebRequests.WebResult> answers = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
-            answers.put(members.get(i).name().value(), outcomes.get(i));
+            answers.put(members.get(i).name().value(), results.get(i));
         }
         return answers;
     }

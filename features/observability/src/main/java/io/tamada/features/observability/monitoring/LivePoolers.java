@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.observability.monitoring.ClusterOverview.PoolerOverview;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ final class LivePoolers {
 
     private final Map<String, LiveMembers> live = new LinkedHashMap<>();
 
-    LivePoolers(WebQuestions web, TimeSource clock, Executor executor) {
+    LivePoolers(WebRequests web, TimeSource clock, Executor executor) {
         live.put("read-write", new LiveMembers(web, "/pooler", clock, executor));
         live.put("read-only", new LiveMembers(web, "/pooler/read-only", clock, executor));
     }
@@ -39,9 +39,9 @@ final class LivePoolers {
     }
 
     private static PoolerOverview describe(
-            String member, String access, WebQuestions.Outcome answer) {
+            String member, String access, WebRequests.WebResult answer) {
         JsonNode status =
-                answer instanceof WebQuestions.Outcome.Said(_, String body)
+                answer instanceof WebRequests.WebResult.Responded(_, String body)
                         ? ApiJson.parse(body)
                         : null;
         if (status == null || !STATES.contains(status.path("state").asText())) {

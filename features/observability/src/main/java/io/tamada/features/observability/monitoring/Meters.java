@@ -13,9 +13,9 @@ import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.features.observability.events.DroppedEvents;
-import io.tamada.features.observability.events.EventKeeper;
+import io.tamada.features.observability.events.EventRecorder;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -31,13 +31,13 @@ public final class Meters {
 
     private final MeterRegistry registry;
     private final Supplier<AgentSettings> settings;
-    private final EventKeeper events;
+    private final EventRecorder events;
     private volatile Snapshot last;
 
     public Meters(
             MeterRegistry registry,
             Supplier<AgentSettings> settings,
-            EventKeeper events,
+            EventRecorder events,
             Snapshot first) {
         this.registry = registry;
         this.settings = settings;
@@ -53,23 +53,23 @@ public final class Meters {
                 "tamada.ttl",
                 "seconds",
                 "The length of the leader's lease.",
-                turn -> (double) turn.timing().ttl().toSeconds());
+                snapshot -> (double) snapshot.timing().ttl().toSeconds());
         gauge(
                 "tamada.members",
                 null,
                 "Members that have a key in etcd.",
-                turn -> view(turn).members().size());
+                snapshot -> view(snapshot).members().size());
         gauge(
                 "tamada.failover.candidates",
                 null,
                 "Standbys that could take over now.",
-                turn ->
+                snapshot ->
                         (double)
-                                view(turn).members().stream()
+                                view(snapshot).members().stream()
                                         .filter(
                                                 member ->
                                                         MemberHealth.couldTakeOver(
-                                                                view(turn), member))
+                                                                view(snapshot), member))
                                         .count());
         gauge(
                 "tamada.sync.members",
@@ -80,25 +80,25 @@ public final class Meters {
                 "tamada.sync.members.wanted",
                 null,
                 "Standbys that a commit should wait for.",
-                turn ->
-                        turn.config().synchronous().isOn()
-                                ? turn.config().synchronous().nodeCount()
+                snapshot ->
+                        snapshot.config().synchronous().isOn()
+                                ? snapshot.config().synchronous().nodeCount()
                                 : 0);
         for (RuleId rule : RuleId.values()) {
             decisions(rule);
         }
-        for (Operation.Kind kind : Operation.Kind.values()) {
+        for (ServerTask.TaskKind kind : ServerTask.TaskKind.values()) {
             operations(kind, true);
             operations(kind, false);
         }
     }
 
-    private static ClusterView view(Snapshot turn) {
-        return Objects.requireNonNullElse(turn.view(), ClusterView.EMPTY);
+    private static ClusterView view(Snapshot snapshot) {
+        return Objects.requireNonNullElse(snapshot.view(), ClusterView.EMPTY);
     }
 
-    private static double synchronous(Snapshot turn) {
-        SyncState sync = view(turn).sync();
+    private static double synchronous(Snapshot snapshot) {
+        SyncState sync = view(snapshot).sync();
         return sync == null ? 0 : sync.standbys().size();
     }
 
@@ -110,19 +110,19 @@ public final class Meters {
                 .register(registry);
     }
 
-    public void observed(Snapshot turn) {
-        if (turn.decision().rule() != last.decision().rule()) {
-            decisions(turn.decision().rule()).increment();
+    public void observed(Snapshot snapshot) {
+        if (snapshot.decision().rule() != last.decision().rule()) {
+            decisions(snapshot.decision().rule()).increment();
         }
-        Operation operation = turn.postgres().operation();
-        if (!operation.equals(last.postgres().operation())) {
-            switch (operation) {
-                case Operation.Succeeded done -> operations(done.kind(), true).increment();
-                case Operation.Failed failed -> operations(failed.kind(), false).increment();
-                case Operation.None _, Operation.Running _ -> {}
+        ServerTask task = snapshot.postgres().task();
+        if (!task.equals(last.postgres().task())) {
+            switch (task) {
+                case ServerTask.Succeeded done -> operations(done.kind(), true).increment();
+                case ServerTask.Failed failed -> operations(failed.kind(), false).increment();
+                case ServerTask.None _, ServerTask.Running _ -> {}
             }
         }
-        last = turn;
+        last = snapshot;
     }
 
     public void delivered(String webhook, boolean succeeded) {
@@ -134,7 +134,7 @@ public final class Meters {
                 "tamada.decisions", "How often a rule has taken effect.", "rule", rule.code());
     }
 
-    private Counter operations(Operation.Kind kind, boolean succeeded) {
+    private Counter operations(ServerTask.TaskKind kind, boolean succeeded) {
         return counter(
                 "tamada.operations",
                 "Completed operations on PostgreSQL, such as starts, promotions and rewinds.",
@@ -170,7 +170,7 @@ public final class Meters {
                                 "tamada.events",
                                 events,
                                 keeper -> (double) keeper.log().count(kind))
-                        .tag("kind", kind.word())
+                        .tag("kind", kind.label())
                         .description("Events of the cluster; the same on every member.")
                         .register(registry);
             }
@@ -182,7 +182,7 @@ public final class Meters {
     private void registerWebhookCounters(Webhook hook) {
         deliveries(hook.name(), true);
         deliveries(hook.name(), false);
-        for (DroppedEvents.Reason reason : DroppedEvents.Reason.values()) {
+        for (DroppedEvents.DropReason reason : DroppedEvents.DropReason.values()) {
             String name = "tamada.webhook.dropped.events";
             Tags tags = Tags.of("webhook", hook.name(), "reason", reason.label());
             if (registry.find(name).tags(tags).meter() == null) {

@@ -14,7 +14,7 @@ import io.tamada.features.observability.monitoring.ClusterOverview.HealthGrade;
 import io.tamada.features.observability.monitoring.ClusterOverview.HealthSummary;
 import io.tamada.features.observability.monitoring.ClusterOverview.LeaderChangeProgress;
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// condition.
 final class Overview {
 
-    private final Snapshot turn;
+    private final Snapshot snapshot;
     private final ClusterView view;
-    private final Map<String, WebQuestions.Outcome> live;
+    private final Map<String, WebRequests.WebResult> live;
     private final LeaderChangeDetector detector;
     private final @Nullable LeaderChange change;
     private final @Nullable EtcdHealth etcd;
@@ -44,17 +44,17 @@ final class Overview {
     /// @param primaryIsNew whether the primary started so recently that standbys may be
     ///     reconnecting.
     Overview(
-            Snapshot turn,
-            Map<String, WebQuestions.Outcome> live,
+            Snapshot snapshot,
+            Map<String, WebRequests.WebResult> live,
             LeaderChange.Evidence evidence,
             @Nullable EtcdHealth etcd,
             boolean primaryIsNew) {
         this.primaryIsNew = primaryIsNew;
-        this.turn = turn;
-        this.view = Objects.requireNonNull(turn.view());
+        this.snapshot = snapshot;
+        this.view = Objects.requireNonNull(snapshot.view());
         this.live = live;
         this.detector = new LeaderChangeDetector(view, evidence);
-        this.change = turn.storeFailure() == null ? detector.detect() : null;
+        this.change = snapshot.storeFailure() == null ? detector.detect() : null;
         this.etcd = etcd;
     }
 
@@ -62,11 +62,11 @@ final class Overview {
     static LeaderChange.Evidence withAnswers(
             LeaderChange.Evidence evidence,
             ClusterView view,
-            Map<String, WebQuestions.Outcome> live) {
+            Map<String, WebRequests.WebResult> live) {
         boolean shutsDown =
                 view.leader() != null
                         && live.get(view.leader().name().value())
-                                instanceof WebQuestions.Outcome.Said(_, String body)
+                                instanceof WebRequests.WebResult.Responded(_, String body)
                         && TermCauses.isShutdown(ownPart(body).at("/rule/code").asText());
         return evidence.withLeaderShutsDown(shutsDown)
                 .withUnreachable(
@@ -74,7 +74,7 @@ final class Overview {
                                 .filter(
                                         name ->
                                                 live.get(name)
-                                                        instanceof WebQuestions.Outcome.Nothing)
+                                                        instanceof WebRequests.WebResult.NoResponse)
                                 .collect(Collectors.toSet()));
     }
 
@@ -101,18 +101,20 @@ final class Overview {
     private MemberOverview describe(String name, JsonNode row) {
         Member member = view.member(name);
         String waiting = member == null ? null : whyWaiting(member);
-        String trouble = waiting == null ? MemberHealth.trouble(view, member) : null;
+        String problem = waiting == null ? MemberHealth.problem(view, member) : null;
         String state = row.path("state").asText("gone");
-        WebQuestions.Outcome answer = member == null ? null : live.get(name);
-        if (answer instanceof WebQuestions.Outcome.Nothing(String reason)) {
-            trouble = "its agent does not answer (" + reason + ")";
+        WebRequests.WebResult answer = member == null ? null : live.get(name);
+        if (answer instanceof WebRequests.WebResult.NoResponse(String reason)) {
+            problem = "its agent does not answer (" + reason + ")";
             state = "no answer";
         }
         JsonNode own =
-                answer instanceof WebQuestions.Outcome.Said(_, String body) ? ownPart(body) : null;
+                answer instanceof WebRequests.WebResult.Responded(_, String body)
+                        ? ownPart(body)
+                        : null;
         Member leader = view.leaderMember();
         Member standby = member == null || member.equals(leader) ? null : member;
-        String whyNot = standby == null || trouble != null ? null : detector.whyIneligible(standby);
+        String whyNot = standby == null || problem != null ? null : detector.whyIneligible(standby);
         return new MemberOverview(
                 name,
                 row.path("role").asText("absent"),
@@ -120,9 +122,9 @@ final class Overview {
                 own == null ? null : own.at("/guard/state").asText(),
                 own == null ? null : own.at("/watchdog/state").asText(),
                 own == null ? null : own.at("/rule/sentence").asText(),
-                standby != null && trouble == null && whyNot == null,
-                trouble,
-                trouble == null ? waiting : null,
+                standby != null && problem == null && whyNot == null,
+                problem,
+                problem == null ? waiting : null,
                 member == null || member.whyNot() == null ? whyNot : member.whyNot(),
                 standby == null || leader == null ? null : upstream(standby, leader),
                 standby == null || leader == null ? null : MemberHealth.lagBytes(view, standby),
@@ -146,7 +148,7 @@ final class Overview {
     /// Explains a member that is stopped or not streaming through no fault of its own; else null.
     private @Nullable String whyWaiting(Member member) {
         if (change != null && change.inTransition().contains(member.name().value())) {
-            return change.phase() == LeaderChange.Phase.RECONNECTION
+            return change.phase() == LeaderChange.LeaderChangePhase.RECONNECTION
                     ? "it is connecting to the new leader"
                     : "it is waiting for the " + change.kind().label() + " to finish";
         }
@@ -154,26 +156,26 @@ final class Overview {
             return null;
         }
         if (!MemberHealth.leaderServes(view)
-                || leaderAnswer() instanceof WebQuestions.Outcome.Nothing
-                || leaderIsInDoubt()) {
+                || leaderAnswer() instanceof WebRequests.WebResult.NoResponse
+                || isLeaderSuspect()) {
             return "it is waiting for a primary to stream from";
         }
         return primaryIsNew ? "it is connecting to the primary" : null;
     }
 
-    private WebQuestions.@Nullable Outcome leaderAnswer() {
+    private WebRequests.@Nullable WebResult leaderAnswer() {
         return view.leader() == null ? null : live.get(view.leader().name().value());
     }
 
     /// The leader may have failed, and the first request to its API is still under way.
-    private boolean leaderIsInDoubt() {
+    private boolean isLeaderSuspect() {
         return leaderAnswer() == null && detector.suspectsLeader();
     }
 
     /// @param nodeNames the names of nodes, by the names of their etcd members.
     HealthSummary etcdHealth(Map<String, String> nodeNames) {
-        if (turn.storeFailure() != null) {
-            return new HealthSummary(HealthGrade.CRITICAL, turn.storeFailure());
+        if (snapshot.storeFailure() != null) {
+            return new HealthSummary(HealthGrade.CRITICAL, snapshot.storeFailure());
         }
         if (etcd == null) {
             return new HealthSummary(
@@ -181,7 +183,7 @@ final class Overview {
         }
         return new HealthSummary(
                 etcd.isDegraded() ? HealthGrade.WARNING : HealthGrade.GOOD,
-                etcd.sentence(id -> nodeNames.getOrDefault(id, id)));
+                etcd.message(id -> nodeNames.getOrDefault(id, id)));
     }
 
     HealthSummary clusterHealth(List<MemberOverview> members, HealthSummary etcdHealth) {
@@ -193,40 +195,40 @@ final class Overview {
     }
 
     private HealthSummary memberHealth(List<MemberOverview> rows) {
-        if (turn.storeFailure() != null) {
+        if (snapshot.storeFailure() != null) {
             return new HealthSummary(
                     HealthGrade.CRITICAL,
                     "etcd does not answer this agent, so this view may be old."
-                            + (turn.failsafeActive()
+                            + (snapshot.failsafeActive()
                                     ? " The leader goes on in failsafe mode."
                                     : ""));
         }
         if (change != null) {
             return new HealthSummary(
                     change.isOutage() ? HealthGrade.CRITICAL : HealthGrade.WARNING,
-                    change.sentence());
+                    change.message());
         }
         if (view.leader() == null) {
             return new HealthSummary(HealthGrade.CRITICAL, withoutLeader());
         }
         String leader = view.leader().name().value();
-        String trouble =
+        String problem =
                 rows.stream()
                         .filter(row -> row.name().equals(leader))
                         .findFirst()
                         .map(MemberOverview::trouble)
                         .orElse(null);
-        if (trouble != null) {
+        if (problem != null) {
             return new HealthSummary(
                     HealthGrade.CRITICAL,
-                    "%s holds the lease, but %s. %s".formatted(leader, trouble, outlook()));
+                    "%s holds the lease, but %s. %s".formatted(leader, problem, outlook()));
         }
-        if (leaderIsInDoubt()) {
+        if (isLeaderSuspect()) {
             return new HealthSummary(
                     HealthGrade.WARNING,
                     "%s holds the lease, but may have failed. %s".formatted(leader, outlook()));
         }
-        if (turn.config().pause()) {
+        if (snapshot.config().pause()) {
             return new HealthSummary(
                     HealthGrade.WARNING,
                     leader + " leads; the cluster is paused, so nobody would take over.");
@@ -243,7 +245,7 @@ final class Overview {
     }
 
     private String withoutLeader() {
-        if (turn.config().pause()) {
+        if (snapshot.config().pause()) {
             return "Nobody leads, and the cluster is paused.";
         }
         return detector.candidates().isEmpty()
@@ -254,7 +256,7 @@ final class Overview {
     /// What follows if a leader that has a problem does not recover.
     private String outlook() {
         List<String> candidates = detector.candidates();
-        if (turn.config().pause()) {
+        if (snapshot.config().pause()) {
             return "The cluster is paused, so there is no automatic failover.";
         }
         return candidates.isEmpty()

@@ -34,7 +34,8 @@ final class PredecessorTracker {
         }
         LeaderKey key = view.leader();
         LeaderChange change = new LeaderChangeDetector(view, evidence).detect();
-        boolean switchover = change != null && change.kind() == LeaderChange.Kind.SWITCHOVER;
+        boolean switchover =
+                change != null && change.kind() == LeaderChange.LeaderChangeKind.SWITCHOVER;
         if (key == null) {
             boolean requested = view.failover() != null && view.failover().scheduledAt() == null;
             steppingDown = switchover || (steppingDown && !requested);
@@ -50,7 +51,7 @@ final class PredecessorTracker {
             steppingDown =
                     change == null
                             ? steppingDown && !MemberHealth.leaderServes(view)
-                            : change.phase() == LeaderChange.Phase.STEP_DOWN;
+                            : change.phase() == LeaderChange.LeaderChangePhase.STEP_DOWN;
         }
         lastKey = key == null ? lastKey : key;
     }

@@ -20,9 +20,9 @@ final class Trend {
 
     private final ArrayDeque<Point> points = new ArrayDeque<>();
 
-    synchronized void observed(Snapshot turn) {
-        ClusterView view = turn.view();
-        ServerStatus status = turn.postgres().status();
+    synchronized void observed(Snapshot snapshot) {
+        ClusterView view = snapshot.view();
+        ServerStatus status = snapshot.postgres().status();
         Point last = points.peekLast();
         if (view == null
                 || status == null

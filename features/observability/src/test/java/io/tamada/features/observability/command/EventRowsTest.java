@@ -2,7 +2,7 @@ package io.tamada.features.observability.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.command.Format;
+import io.tamada.command.OutputFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,7 @@ class EventRowsTest {
         assertThat(rows.add("c", "<html>")).isFalse();
         assertThat(rows.add("c", "{}")).isFalse();
 
-        assertThat(rows.write(Format.TSV, 10))
+        assertThat(rows.write(OutputFormat.TSV, 10))
                 .isEqualTo(
                         """
                         Time\tMember\tEvent\tRule\tWhat\tTL\tLeader
@@ -37,7 +37,7 @@ class EventRowsTest {
                         2026-03-01T12:00:09.000Z\ta\tdecision\tL710\tleading: a reason\t3\ta
                         2026-03-01T12:00:10.000Z\tb\toperation\t\tpromote failed: no\t\t
                         """);
-        assertThat(rows.write(Format.JSON, 1))
+        assertThat(rows.write(OutputFormat.JSON, 1))
                 .isEqualTo(
                         "[{\"member\": \"b\", \"seq\": 2, \"time\": \"2026-03-01T12:00:10.000Z\","
                                 + " \"kind\": \"operation\", \"operation\": \"promote\","

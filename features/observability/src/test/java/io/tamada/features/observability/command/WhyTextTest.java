@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.command.ClusterViews;
 import io.tamada.command.PatroniMember;
-import io.tamada.command.Sights;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.LeaderTerm;
@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Test;
 
 class WhyTextTest {
 
-    private static final Member B = Sights.member("b", MemberRole.PRIMARY);
-    private static final Member C = Sights.member("c", MemberRole.REPLICA);
-    private static final LeaderTerm.Turn WON =
-            new LeaderTerm.Turn("T1", "E710", "nothing speaks against us", "a is gone");
+    private static final Member B = ClusterViews.member("b", MemberRole.PRIMARY);
+    private static final Member C = ClusterViews.member("c", MemberRole.REPLICA);
+    private static final LeaderTerm.Transition WON =
+            new LeaderTerm.Transition("T1", "E710", "nothing speaks against us", "a is gone");
 
     private static JsonNode json(String text) throws Exception {
         return new ObjectMapper().readTree(text);
@@ -44,7 +44,7 @@ class WhyTextTest {
         String text =
                 new WhyText(
                                 "demo",
-                                Sights.view("b", B, C),
+                                ClusterViews.view("b", B, C),
                                 List.of(term("a", 0), term("b", 1)),
                                 Map.of(
                                         "b",
@@ -74,9 +74,9 @@ class WhyTextTest {
 
     @Test
     void whenNobodyLeadsEachMemberSaysWhatSpeaksAgainstIt() throws Exception {
-        ClusterView view = Sights.view(null, B, C);
+        ClusterView view = ClusterViews.view(null, B, C);
         LeaderTerm ended =
-                term("b", 1).withEnded(new LeaderTerm.Turn("T3", "R540", "handing over", ""));
+                term("b", 1).withEnded(new LeaderTerm.Transition("T3", "R540", "handing over", ""));
         WhyText why =
                 new WhyText(
                         "demo",
@@ -101,10 +101,10 @@ class WhyTextTest {
                 new MemberName(leader),
                 epoch,
                 2,
-                new LeaderTerm.Turn(from, "E710", "nothing speaks against us", ""),
+                new LeaderTerm.Transition(from, "E710", "nothing speaks against us", ""),
                 until == null
                         ? null
-                        : new LeaderTerm.Turn(until, "F820", "another member leads", ""));
+                        : new LeaderTerm.Transition(until, "F820", "another member leads", ""));
     }
 
     private static String why(ClusterView view, LeaderTerm... terms) {
@@ -118,13 +118,14 @@ class WhyTextTest {
         TreeMap<String, Object> tags = new TreeMap<>();
         tags.put("nofailover", true);
         Member tagged =
-                Sights.member("c", MemberRole.REPLICA, "10.0.0.1:5432", null, new MemberTags(tags));
+                ClusterViews.member(
+                        "c", MemberRole.REPLICA, "10.0.0.1:5432", null, new MemberTags(tags));
         assertThat(nextToB(tagged)).contains("  c: may not, because: its tags say");
     }
 
     private static String nextToB(Member patroni) {
-        Map<String, String> silent = Map.of("c", PatroniMember.TELLS_NOTHING);
-        return new WhyText("demo", Sights.view("b", B, patroni), List.of(), Map.of(), silent)
+        Map<String, String> silent = Map.of("c", PatroniMember.NOT_REPORTED);
+        return new WhyText("demo", ClusterViews.view("b", B, patroni), List.of(), Map.of(), silent)
                 .of(null, "");
     }
 
@@ -132,7 +133,7 @@ class WhyTextTest {
     void anEndThatWasWrittenAfterTheNextTermBeganIsNotTakenForTheTimeOfTheEnd() {
         String text =
                 why(
-                        Sights.view("b", B),
+                        ClusterViews.view("b", B),
                         term("a", 0, "2026-03-01T12:00:00Z", "2026-03-01T14:57:51Z"),
                         term("b", 1, "2026-03-01T14:57:07Z", null));
         assertThat(text)
@@ -152,7 +153,7 @@ class WhyTextTest {
                                 entry(3, "2026-03-01T14:59:25.123456789+00:00", "b")));
         String text =
                 why(
-                        Sights.view("b", history, B),
+                        ClusterViews.view("b", history, B),
                         term("a", 0, "2026-03-01T12:00:00Z", "2026-03-01T14:57:00Z"),
                         term("b", 1, "2026-03-01T14:57:07Z", null));
         assertThat(text)
@@ -167,10 +168,10 @@ class WhyTextTest {
                         new MemberName("a"),
                         0,
                         2,
-                        new LeaderTerm.Turn("T1", "S150", "a standby goes on", ""),
-                        new LeaderTerm.Turn("T2", "O320", "an operation is running", "stop"));
+                        new LeaderTerm.Transition("T1", "S150", "a standby goes on", ""),
+                        new LeaderTerm.Transition("T2", "O320", "an operation is running", "stop"));
 
-        assertThat(why(Sights.view("b", B), TermCauses.withoutUnrelated(stored)))
+        assertThat(why(ClusterViews.view("b", B), TermCauses.withoutUnrelated(stored)))
                 .contains(
                         "on timeline 2: " + TermCauses.LOCK_ACQUIRED,
                         "That ended at T2: " + TermCauses.LOCK_LOST)
@@ -184,7 +185,7 @@ class WhyTextTest {
 
     @Test
     void aClusterOfOneHasNobodyElse() {
-        assertThat(why(Sights.view("b", B)))
+        assertThat(why(ClusterViews.view("b", B)))
                 .contains("there is no other member")
                 .doesNotContain("Who may lead next");
     }
@@ -197,7 +198,7 @@ class WhyTextTest {
     @Test
     void aFormerLeaderThatHasLeftIsNoCandidate() {
         ClusterView view =
-                Sights.view("b", B, C)
+                ClusterViews.view("b", B, C)
                         .with()
                         .departures(new Departures(new TreeSet<>(List.of("a")), new TreeSet<>()))
                         .build();

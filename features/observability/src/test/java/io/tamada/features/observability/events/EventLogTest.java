@@ -81,7 +81,7 @@ class EventLogTest {
     @Test
     void aListFromAnotherReleaseIsReadWithDefaults() {
         assertThat(ClusterEvent.listOf("[{\"seq\":3,\"text\":\"a leads\"}, 5]"))
-                .extracting(ClusterEvent::sentence)
+                .extracting(ClusterEvent::message)
                 .containsExactly("a leads");
         assertThat(ClusterEvent.listOf("{\"error\":{}}")).isEmpty();
     }

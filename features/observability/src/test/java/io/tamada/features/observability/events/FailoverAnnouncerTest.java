@@ -15,17 +15,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class FailoverAnnouncerTest implements Changes.Causes {
+class FailoverAnnouncerTest implements ClusterChangeDetector.StoredCauseLookup {
 
     private final ClusterScene scene = new ClusterScene();
     private final FailoverAnnouncer first = announcer("b");
     private EventLog log =
-            EventLog.EMPTY.withTold(Told.NOTHING.withLeader("a").withEpoch(10).withRevision(10));
-    private LeaderTerm.@Nullable Turn end;
+            EventLog.EMPTY.withTold(
+                    PublishedState.NOTHING.withLeader("a").withEpoch(10).withRevision(10));
+    private LeaderTerm.@Nullable Transition end;
     private long remainingSeconds = 20;
 
     @Override
-    public LeaderTerm.@Nullable Turn endOf(long epoch) {
+    public LeaderTerm.@Nullable Transition endOf(long epoch) {
         return end;
     }
 
@@ -47,7 +48,7 @@ class FailoverAnnouncerTest implements Changes.Causes {
         long before = log.last();
         scene.pass(1);
         log = announcer.apply(log, scene.snapshot(), Instant.EPOCH);
-        return log.after(before).stream().map(ClusterEvent::sentence).toList();
+        return log.after(before).stream().map(ClusterEvent::message).toList();
     }
 
     @Test
@@ -84,10 +85,10 @@ class FailoverAnnouncerTest implements Changes.Causes {
 
         scene.view = scene.view.withFailover(null);
         assertThat(news(former)).as("before the reason is recorded").isEmpty();
-        end = new LeaderTerm.Turn("", RuleId.SHUTDOWN_HANDS_OVER.code(), "", "");
+        end = new LeaderTerm.Transition("", RuleId.SHUTDOWN_HANDS_OVER.code(), "", "");
         assertThat(news(former)).isEmpty();
 
-        end = new LeaderTerm.Turn("", RuleId.LEADER_STORAGE_HANDS_OVER.code(), "", "");
+        end = new LeaderTerm.Transition("", RuleId.LEADER_STORAGE_HANDS_OVER.code(), "", "");
         assertThat(news(former)).hasSize(1);
     }
 

@@ -8,7 +8,7 @@ import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
@@ -24,8 +24,8 @@ class HistoryPublisherTest {
     private final AgentSettings settings =
             AgentFixtures.settings(AgentFixtures.SETTINGS, Path.of("/nonexistent"));
     private final StoredEvents etcd = new StoredEvents();
-    private final EventKeeper events =
-            new EventKeeper(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
+    private final EventRecorder events =
+            new EventRecorder(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
     private final HistoryPublisher publisher =
             new HistoryPublisher(
                     settings.name(),
@@ -74,7 +74,7 @@ class HistoryPublisherTest {
         cycle();
         cycle();
         assertThat(events.log().events())
-                .extracting(ClusterEvent::sentence)
+                .extracting(ClusterEvent::message)
                 .containsExactly("a backup has started (by ann)");
     }
 
@@ -91,29 +91,29 @@ class HistoryPublisherTest {
         }
 
         @Override
-        public KvReply<RangeAnswer> range(KeyRange range, Duration timeout) {
+        public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
             KeyValue key = new KeyValue(Bytes.utf8("events"), Bytes.utf8(json), 1, revision, 0);
-            return new KvReply.Answered<>(
-                    new RangeAnswer(new Header(1, 1, revision, 1), List.of(key)));
+            return new KvResult.Answered<>(
+                    new RangeResult(new Header(1, 1, revision, 1), List.of(key)));
         }
 
         @Override
-        public KvReply<TxnAnswer> txn(Txn txn, Duration timeout) {
+        public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
             if (!writable) {
-                return new KvReply.NotApplied<>(KvReply.Cause.REJECTED, "read-only");
+                return new KvResult.NotApplied<>(KvResult.NotAppliedCause.REJECTED, "read-only");
             }
             store(((Txn.Op.Put) txn.then().getFirst()).value().text());
-            return new KvReply.Answered<>(
-                    new TxnAnswer(new Header(1, 1, revision, 1), true, List.of()));
+            return new KvResult.Answered<>(
+                    new TxnResult(new Header(1, 1, revision, 1), true, List.of()));
         }
 
         @Override
-        public KvReply<GrantAnswer> leaseGrant(long ttlSeconds, Duration timeout) {
+        public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public KvReply<KeepAliveAnswer> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+        public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
             throw new UnsupportedOperationException();
         }
     }

@@ -6,9 +6,9 @@ import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.member.MemberName;
-import io.tamada.core.port.ClusterStore.WriteOutcome;
-import io.tamada.core.postgres.Operation;
-import io.tamada.dcs.PatroniControlStore.Terms;
+import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.dcs.PatroniControlStore.StoredTerms;
 import io.tamada.features.observability.Snapshots;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,26 +22,26 @@ class LeaderTermsTest {
     private static final LeaderLease HELD = new LeaderLease.Held(Snapshots.AT);
 
     /// The key, and the epoch of the leader key.
-    private static final class FakeStore implements LeaderTerms.Store {
-        private Terms terms = new Terms(List.of(), 0);
+    private static final class FakeStore implements LeaderTerms.LeaderTermStore {
+        private StoredTerms terms = new StoredTerms(List.of(), 0);
         private long epoch;
         private boolean silent;
 
         @Override
-        public @Nullable Terms read() {
+        public @Nullable StoredTerms read() {
             return silent ? null : terms;
         }
 
         @Override
-        public WriteOutcome write(List<LeaderTerm> next, long seen, long guard) {
+        public WriteResult write(List<LeaderTerm> next, long seen, long guard) {
             if (silent) {
-                return new WriteOutcome.Unknown("silent");
+                return new WriteResult.Unknown("silent");
             }
             if (seen != terms.revision() || (guard != 0 && guard != epoch)) {
-                return new WriteOutcome.Refused("guard");
+                return new WriteResult.Refused("guard");
             }
-            terms = new Terms(next, terms.revision() + 1);
-            return new WriteOutcome.Done();
+            terms = new StoredTerms(next, terms.revision() + 1);
+            return new WriteResult.Done();
         }
 
         List<LeaderTerm> all() {
@@ -63,7 +63,7 @@ class LeaderTermsTest {
                         lease,
                         rule,
                         "a reason",
-                        new Operation.None()),
+                        new ServerTask.None()),
                 now);
         boolean _ = of.flush();
         now = now.plusSeconds(10);
@@ -85,15 +85,15 @@ class LeaderTermsTest {
                                 new MemberName("a"),
                                 70,
                                 1,
-                                new LeaderTerm.Turn(
+                                new LeaderTerm.Transition(
                                         "2026-03-01T12:00:10.000Z",
                                         RuleId.RACE_WON_BY_RIGHT.code(),
-                                        RuleId.RACE_WON_BY_RIGHT.sentence(),
+                                        RuleId.RACE_WON_BY_RIGHT.message(),
                                         "a reason"),
-                                new LeaderTerm.Turn(
+                                new LeaderTerm.Transition(
                                         "2026-03-01T12:00:40.000Z",
                                         RuleId.LEADER_STORAGE_HANDS_OVER.code(),
-                                        RuleId.LEADER_STORAGE_HANDS_OVER.sentence(),
+                                        RuleId.LEADER_STORAGE_HANDS_OVER.message(),
                                         "a reason")));
     }
 
@@ -117,7 +117,7 @@ class LeaderTermsTest {
                         HELD,
                         RuleId.LEADER_STEADY,
                         "",
-                        new Operation.None()),
+                        new ServerTask.None()),
                 now);
         assertThat(b.flush()).isTrue();
         assertThat(store.all()).hasSize(1);
@@ -133,29 +133,30 @@ class LeaderTermsTest {
         store.epoch = 80;
         turn(a, "b", lost, RuleId.DEPOSED_PRIMARY_STOPS);
         // The guard's keeper has come back a moment after the loop has.
-        a.guardStruck(NOON.plusSeconds(25));
+        a.guardFired(NOON.plusSeconds(25));
         turn(a, "b", lost, RuleId.FOLLOWING);
         assertThat(store.all().getFirst().ended())
                 .isEqualTo(
-                        new LeaderTerm.Turn(
-                                "2026-03-01T12:00:25.000Z", "guard", LeaderTerms.GUARD_STRUCK, ""));
+                        new LeaderTerm.Transition(
+                                "2026-03-01T12:00:25.000Z", "guard", LeaderTerms.GUARD_FIRED, ""));
     }
 
     @Test
     void aLaterLifeTellsThatTheGuardEndedTheServerOfTheOneBefore() {
         store.terms =
-                new Terms(
+                new StoredTerms(
                         List.of(
                                 new LeaderTerm(
                                         new MemberName("a"),
                                         70,
                                         1,
-                                        new LeaderTerm.Turn("2026-03-01T12:00:00.000Z", "", "", ""),
+                                        new LeaderTerm.Transition(
+                                                "2026-03-01T12:00:00.000Z", "", "", ""),
                                         null)),
                         1);
         store.epoch = 80;
         LeaderTerms a = terms("a");
-        a.guardStruck(NOON.plusSeconds(25));
+        a.guardFired(NOON.plusSeconds(25));
         // The first cycle reads the stored terms.
         for (int cycle = 0; cycle < 2; cycle++) {
             turn(a, "b", new LeaderLease.HeldByOther(new MemberName("b")), RuleId.FOLLOWING);
@@ -170,7 +171,7 @@ class LeaderTermsTest {
         LeaderTerms a = terms("a");
         store.epoch = 70;
         turn(a, "a", HELD, RuleId.LEADER_STEADY);
-        a.guardStruck(now);
+        a.guardFired(now);
         turn(a, "a", HELD, RuleId.LEADER_RESTART_IN_PLACE);
         turn(a, null, new LeaderLease.Vacant(), RuleId.LEADER_STORAGE_HANDS_OVER);
         assertThat(store.all().getFirst().ended())
@@ -202,15 +203,19 @@ class LeaderTermsTest {
         assertThat(all.getLast().epoch()).isEqualTo(60);
         // A later life of the same agent, which took back the key of the one before.
         List<LeaderTerm> again = LeaderTerms.with(all, term("a", 60, "adopted"));
-        assertThat(again.getLast().began().sentence()).isEqualTo("began 60");
+        assertThat(again.getLast().began().message()).isEqualTo("began 60");
         // The end of an earlier term is written late.
         assertThat(LeaderTerms.with(List.of(term("b", 5, "")), term("a", 3, "")))
                 .extracting(LeaderTerm::epoch)
                 .containsExactly(3L, 5L);
     }
 
-    private static LeaderTerm term(String leader, long epoch, String sentence) {
+    private static LeaderTerm term(String leader, long epoch, String message) {
         return new LeaderTerm(
-                new MemberName(leader), epoch, 1, new LeaderTerm.Turn("", "", sentence, ""), null);
+                new MemberName(leader),
+                epoch,
+                1,
+                new LeaderTerm.Transition("", "", message, ""),
+                null);
     }
 }

@@ -30,7 +30,7 @@ class TermCauseTrackerTest {
         tracker.observed(scene.snapshot());
     }
 
-    private LeaderTerm.Turn endAfter(long seconds) {
+    private LeaderTerm.Transition endAfter(long seconds) {
         scene.pass(seconds);
         scene.lease = VACANT;
         scene.rule = RuleId.RACE_SERVER_NOT_READY;
@@ -49,13 +49,13 @@ class TermCauseTrackerTest {
     void aLeaseThatExpiresIsTheCauseWhateverWasDecidedLast(RuleId last) {
         cycle(HELD, last);
         assertThat(tracker.endAtExit(Instant.EPOCH)).isNull();
-        assertThat(endAfter(40).sentence()).isEqualTo(TermCauses.LEASE_EXPIRED);
+        assertThat(endAfter(40).message()).isEqualTo(TermCauses.LEASE_EXPIRED);
     }
 
     @Test
     void aKeyThatDisappearsBeforeTheDeadlineWasRemoved() {
         cycle(HELD, RuleId.LEADER_STEADY);
-        assertThat(endAfter(5).sentence()).isEqualTo(TermCauses.KEY_REMOVED);
+        assertThat(endAfter(5).message()).isEqualTo(TermCauses.KEY_REMOVED);
     }
 
     @Test
@@ -73,7 +73,7 @@ class TermCauseTrackerTest {
         scene.storeFailure = "timeout";
         cycle(UNCONFIRMED, RuleId.STORE_SILENT_LEASE_GOOD);
 
-        LeaderTerm.Turn end = endAfter(40);
+        LeaderTerm.Transition end = endAfter(40);
 
         assertThat(end.rule()).isEqualTo(TermCauses.LEASE);
         assertThat(end.because()).isEqualTo("etcd did not answer: timeout");
@@ -83,10 +83,10 @@ class TermCauseTrackerTest {
     void aTermStartsByTheDecisionThatTookTheLockEvenIfTheAnswerWasLost() {
         cycle(VACANT, RuleId.RACE_WON_BY_RIGHT);
         cycle(new LeaderLease.Unknown(), RuleId.STORE_SILENT_STANDBY_GOES_ON);
-        cycle(new LeaderLease.FormerLife(), RuleId.LEADER_ADOPTS_FORMER_LIFE);
+        cycle(new LeaderLease.PreviousRun(), RuleId.LEADER_ADOPTS_FORMER_LIFE);
         assertThat(tracker.start(Instant.EPOCH).rule()).isEqualTo("E710");
 
         cycle(HELD, RuleId.LEADER_STEADY);
-        assertThat(tracker.start(Instant.EPOCH).sentence()).isEqualTo(TermCauses.LOCK_ACQUIRED);
+        assertThat(tracker.start(Instant.EPOCH).message()).isEqualTo(TermCauses.LOCK_ACQUIRED);
     }
 }

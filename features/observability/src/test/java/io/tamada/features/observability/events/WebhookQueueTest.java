@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.config.Secret;
 import io.tamada.config.Webhook;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.observability.events.DroppedEvents.Reason;
+import io.tamada.features.observability.events.DroppedEvents.DropReason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +29,8 @@ class WebhookQueueTest {
     private EventLog log = EventLog.EMPTY.knowing(List.of(hook));
 
     private static Webhook hook(String... kinds) {
-        return new Webhook("pager", new Secret(""), Webhook.Format.SLACK, null, List.of(kinds));
+        return new Webhook(
+                "pager", new Secret(""), Webhook.WebhookFormat.SLACK, null, List.of(kinds));
     }
 
     private void happen(String... texts) {
@@ -52,7 +53,7 @@ class WebhookQueueTest {
         log = log.deliveredTo("pager", Objects.requireNonNull(queue.completed()));
     }
 
-    private long count(Reason reason) {
+    private long count(DropReason reason) {
         return dropped.undelivered("pager", reason);
     }
 
@@ -64,7 +65,7 @@ class WebhookQueueTest {
         sendFor(60, text -> text.equals("bad") ? status : 200);
 
         assertThat(received).containsExactly("first", "second", "third");
-        assertThat(count(Reason.REFUSED)).isEqualTo(2);
+        assertThat(count(DropReason.REFUSED)).isEqualTo(2);
         assertThat(log.delivered()).containsEntry("pager", 5L);
     }
 
@@ -76,7 +77,7 @@ class WebhookQueueTest {
         sendFor(120, text -> text.equals("bad") ? 403 : 200);
 
         assertThat(received).containsExactly("good");
-        assertThat(count(Reason.REFUSED)).isEqualTo(35);
+        assertThat(count(DropReason.REFUSED)).isEqualTo(35);
     }
 
     @ParameterizedTest
@@ -89,7 +90,7 @@ class WebhookQueueTest {
         sendFor(1, _ -> 200);
 
         assertThat(received).containsExactly("first", "second", "third");
-        assertThat(count(Reason.REFUSED)).isZero();
+        assertThat(count(DropReason.REFUSED)).isZero();
     }
 
     @Test
@@ -98,7 +99,7 @@ class WebhookQueueTest {
         sendFor(60, _ -> 410);
         happen("third");
         assertThat(queue.next()).isNull();
-        assertThat(count(Reason.GONE)).isEqualTo(3);
+        assertThat(count(DropReason.GONE)).isEqualTo(3);
 
         queue.enable();
         happen("fourth");
@@ -134,7 +135,7 @@ class WebhookQueueTest {
         sendFor(1, _ -> 200);
 
         assertThat(received).hasSize(WebhookQueue.CAPACITY);
-        assertThat(count(Reason.OVERFLOW)).isEqualTo(5);
+        assertThat(count(DropReason.OVERFLOW)).isEqualTo(5);
         assertThat(log.delivered()).containsEntry("pager", log.last());
     }
 
@@ -148,7 +149,7 @@ class WebhookQueueTest {
         sendFor(1, _ -> 200);
 
         assertThat(received).hasSize(EventLog.KEPT);
-        assertThat(count(Reason.OVERFLOW)).isEqualTo(30);
+        assertThat(count(DropReason.OVERFLOW)).isEqualTo(30);
     }
 
     @Test
@@ -159,7 +160,7 @@ class WebhookQueueTest {
         sendFor(1, _ -> 200);
 
         assertThat(received).isEmpty();
-        assertThat(count(Reason.OVERFLOW)).isZero();
+        assertThat(count(DropReason.OVERFLOW)).isZero();
         assertThat(log.delivered()).containsEntry("pager", 300L);
     }
 

@@ -32,7 +32,7 @@ class WebhookRequestTest {
     void aNameStaysTextInSlack() {
         assertThat(
                         WebhookRequest.body(
-                                Webhook.Format.SLACK,
+                                Webhook.WebhookFormat.SLACK,
                                 "shop",
                                 ClusterEvent.of(EventKind.FAILOVER, "", "<!channel> leads")))
                 .isEqualTo(

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.rest.ApiFixture;
+import io.tamada.rest.RawClient;
 import io.tamada.rest.RestServer;
-import io.tamada.rest.Wire;
-import io.tamada.rest.World;
 import io.tamada.rest.api.ApiJson;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class EventStreamTest {
 
-    private final World world = new World();
+    private final ApiFixture world = new ApiFixture();
     private final RestServer server =
             new RestServer(world::settings, world.api(), world.failsafe(), world.control());
     private final FakeEventSource source = new FakeEventSource();
@@ -35,11 +35,11 @@ class EventStreamTest {
     EventStreamTest() {
         source.store("a", "b");
         server.provide(source);
-        port = ((RestServer.Started.Listening) server.start()).port();
+        port = ((RestServer.ListenResult.Listening) server.start()).port();
     }
 
     private List<String> texts(String path) throws IOException {
-        return ClusterEvent.listOf(Wire.once(port, "GET", path).body()).stream()
+        return ClusterEvent.listOf(RawClient.once(port, "GET", path).body()).stream()
                 .map(ClusterEvent::text)
                 .toList();
     }
@@ -76,7 +76,7 @@ class EventStreamTest {
 
     @Test
     void aCursorFromAnEarlierNumberingGetsAllEvents() throws IOException {
-        assertThat(Wire.once(port, "GET", "/events?after=2").body()).isEqualTo("[]");
+        assertThat(RawClient.once(port, "GET", "/events?after=2").body()).isEqualTo("[]");
         assertThat(texts("/events?after=70")).containsExactly("a", "b");
         assertThat(firstData("", "70")).startsWith("data: {\"seq\":1,");
     }
@@ -91,13 +91,13 @@ class EventStreamTest {
     @Test
     void eventsBeginAfterTheCursor() throws IOException {
         assertThat(texts("/events?after=1")).containsExactly("b");
-        assertThat(Wire.once(port, "GET", "/events/stream?after=x").status()).isEqualTo(400);
+        assertThat(RawClient.once(port, "GET", "/events/stream?after=x").status()).isEqualTo(400);
         assertThat(firstData("?after=0", "1")).startsWith("data: {\"seq\":2,");
     }
 
     @Test
     void theEventsOfThisNodeAreShownTheNewestLastAndNoMoreThanWanted() throws IOException {
-        try (Wire wire = new Wire(port)) {
+        try (RawClient wire = new RawClient(port)) {
             assertThat(wire.request("GET", "/events").body()).isEqualTo("[]");
             for (int i = 1; i <= 150; i++) {
                 source.journal.add("{\"seq\":" + i + "}");
@@ -115,15 +115,15 @@ class EventStreamTest {
     @Test
     void whyShowsTheDecisionAndTheTerms() throws IOException {
         world.primary().publish();
-        assertThat(Wire.once(port, "GET", "/why").body())
+        assertThat(RawClient.once(port, "GET", "/why").body())
                 .contains("\"decision\":{\"rule\":\"F810\"");
         var term =
                 new LeaderTerm(
                         new MemberName("node-b"),
                         7,
                         2,
-                        new LeaderTerm.Turn("2026-01-01T00:00:00.000Z", "E710", "s", ""),
-                        new LeaderTerm.Turn("2026-01-02T00:00:00.000Z", "R540", "t", "u"));
+                        new LeaderTerm.Transition("2026-01-01T00:00:00.000Z", "E710", "s", ""),
+                        new LeaderTerm.Transition("2026-01-02T00:00:00.000Z", "R540", "t", "u"));
         WhyDocument why =
                 WhyDocument.of(
                         world.api().header(),

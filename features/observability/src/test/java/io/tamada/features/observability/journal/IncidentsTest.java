@@ -8,12 +8,12 @@ import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.LoginFailure;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.ServerProcess;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Storage;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,10 +31,10 @@ class IncidentsTest {
     private final ClusterScene scene = new ClusterScene();
     private final List<String> noted = new ArrayList<>();
     private final SnapshotEvents detector = new SnapshotEvents();
-    private final Incidents incidents = new Incidents(this::note, scene, new WebQuestions());
+    private final Incidents incidents = new Incidents(this::note, scene, new WebRequests());
 
-    private void note(Event event) {
-        if (event.kind() == Event.Kind.CAUSE) {
+    private void note(JournalEntry event) {
+        if (event.kind() == JournalEntry.EntryKind.CAUSE) {
             noted.add(event.fields().get("cause") + ": " + event.fields().get("what"));
         }
     }
@@ -42,13 +42,13 @@ class IncidentsTest {
     /// Returns the causes that one more cycle of the HA loop adds to the journal.
     private List<String> cycle() {
         noted.clear();
-        detector.news(scene.snapshot(), Instant.EPOCH).forEach(this::note);
+        detector.changes(scene.snapshot(), Instant.EPOCH).forEach(this::note);
         incidents.observed(scene.snapshot());
         return noted.stream().map(line -> line.substring(0, line.indexOf(':'))).toList();
     }
 
-    private void server(ServerProcess process, Operation operation) {
-        scene.postgres = new LocalPostgres(scene.postgres.directory(), process, operation);
+    private void server(ServerProcess process, ServerTask task) {
+        scene.postgres = new LocalPostgres(scene.postgres.directory(), process, task);
     }
 
     /// Starts the API of the member `a`, which answers every request with this body.
@@ -86,11 +86,11 @@ class IncidentsTest {
     @CsvSource({"1, true", "29, false"})
     void aServerThatWasFencedAtItsDeadlineIsNoCause(long seconds, boolean isCause) {
         scene.lease = new LeaderLease.Held(scene.now().plus(Duration.ofSeconds(30)));
-        server(new ServerProcess.NotAnswering(scene.now(), false), new Operation.None());
+        server(new ServerProcess.NotAnswering(scene.now(), false), new ServerTask.None());
         assertThat(cycle()).isEmpty();
 
         scene.pass(seconds);
-        server(new ServerProcess.Down(true), new Operation.None());
+        server(new ServerProcess.Down(true), new ServerTask.None());
 
         assertThat(cycle()).isEqualTo(isCause ? List.of("postmaster_died") : List.of());
     }
@@ -103,7 +103,7 @@ class IncidentsTest {
                 new LocalPostgres(
                         before.directory(),
                         before.process(),
-                        before.operation(),
+                        before.task(),
                         before.storage(),
                         before.recoveryProgress(),
                         before.leaderSlots(),
@@ -118,14 +118,14 @@ class IncidentsTest {
     void onlyTheFirstFailureOfAnOperationIsNoted() {
         server(
                 new ServerProcess.Down(),
-                new Operation.Failed(Operation.Kind.REWIND, scene.now(), "no WAL", 1));
+                new ServerTask.Failed(ServerTask.TaskKind.REWIND, scene.now(), "no WAL", 1));
         assertThat(cycle()).containsExactly("operation_failed");
         assertThat(noted.getFirst()).endsWith("rewind: no WAL");
-        server(new ServerProcess.Down(), new Operation.None());
+        server(new ServerProcess.Down(), new ServerTask.None());
         assertThat(cycle()).isEmpty();
         server(
                 new ServerProcess.Down(),
-                new Operation.Failed(Operation.Kind.REWIND, scene.now(), "no WAL", 2));
+                new ServerTask.Failed(ServerTask.TaskKind.REWIND, scene.now(), "no WAL", 2));
         assertThat(cycle()).isEmpty();
     }
 
@@ -133,13 +133,13 @@ class IncidentsTest {
     void diskWalRevisionAndSwitchoverAreRecognized() {
         assertThat(cycle()).isEmpty();
         var removed =
-                new RecoveryProgress.Trouble(
-                        RecoveryProgress.Trouble.Kind.WAL_REMOVED, "segment 7");
+                new RecoveryProgress.RecoveryProblem(
+                        RecoveryProgress.RecoveryProblem.ProblemKind.WAL_REMOVED, "segment 7");
         scene.postgres =
                 new LocalPostgres(
                         scene.postgres.directory(),
                         scene.postgres.process(),
-                        new Operation.None(),
+                        new ServerTask.None(),
                         new Storage(new Storage.Failing("EIO", scene.now()), null, null),
                         new RecoveryProgress(0, false, false, removed));
         scene.view = scene.view.withRevision(3);
@@ -161,8 +161,8 @@ class IncidentsTest {
 
     @Test
     void onlyALateGuardShowsThatTheNodeWasFrozen() {
-        incidents.guardStruck(Duration.ofMillis(20));
-        incidents.guardStruck(Duration.ofSeconds(4));
+        incidents.guardFired(Duration.ofMillis(20));
+        incidents.guardFired(Duration.ofSeconds(4));
         assertThat(noted)
                 .singleElement()
                 .asString()
@@ -194,12 +194,12 @@ class IncidentsTest {
         try {
             scene.storeFailure = "timeout";
             Snapshot lastRead = scene.snapshot();
-            incidents.whoseSilence(lastRead);
+            incidents.whoIsUnreachable(lastRead);
             assertThat(noted).isEmpty();
 
             scene.pass(30);
-            incidents.whoseSilence(lastRead);
-            incidents.whoseSilence(lastRead);
+            incidents.whoIsUnreachable(lastRead);
+            incidents.whoIsUnreachable(lastRead);
             assertThat(noted).singleElement().asString().startsWith(cause);
         } finally {
             api.stop(0);

@@ -7,7 +7,7 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ class IncidentsWatchTest {
                                             + ": "
                                             + event.fields().get("what")),
                     () -> new Monotonic(clockNanos.addAndGet(clockStep.toNanos())),
-                    new WebQuestions());
+                    new WebRequests());
     private final Incidents.Probes probes =
             new Incidents.Probes(() -> stopped, () -> unreachable, () -> term);
 

@@ -22,8 +22,8 @@ class JournalTest {
 
     @TempDir Path directory;
 
-    private static Event event(String what) {
-        return new Event(NOON, Event.Kind.AGENT, Map.of("what", what));
+    private static JournalEntry event(String what) {
+        return new JournalEntry(NOON, JournalEntry.EntryKind.AGENT, Map.of("what", what));
     }
 
     @Test
@@ -123,9 +123,9 @@ class JournalTest {
     @Test
     void noSecretIsWrittenDown() {
         String line =
-                new Event(
+                new JournalEntry(
                                 NOON,
-                                Event.Kind.FAILURE,
+                                JournalEntry.EntryKind.FAILURE,
                                 Map.of(
                                         "reason",
                                         "connection to host=a password=geheim user=x failed,"

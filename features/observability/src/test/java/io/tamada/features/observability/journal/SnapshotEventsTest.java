@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.features.observability.Snapshots;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,22 +21,18 @@ class SnapshotEventsTest {
     private Instant now = NOON;
 
     private List<String> news(
-            @Nullable String leader, RuleId rule, String because, Operation operation) {
+            @Nullable String leader, RuleId rule, String because, ServerTask task) {
         Snapshot snapshot =
                 Snapshots.of(
-                        Snapshots.key(leader, 7),
-                        new LeaderLease.Vacant(),
-                        rule,
-                        because,
-                        operation);
+                        Snapshots.key(leader, 7), new LeaderLease.Vacant(), rule, because, task);
         List<String> lines = new ArrayList<>();
-        chronicle.news(snapshot, now).forEach(event -> lines.add(event.line(lines.size())));
+        chronicle.changes(snapshot, now).forEach(event -> lines.add(event.line(lines.size())));
         now = now.plusSeconds(1);
         return lines;
     }
 
     private List<String> news(String leader, RuleId rule, String because) {
-        return news(leader, rule, because, new Operation.None());
+        return news(leader, rule, because, new ServerTask.None());
     }
 
     @Test
@@ -77,13 +73,13 @@ class SnapshotEventsTest {
     void aChangeOfLeaderAndTheEndOfAnOperationAreWritten() {
         assertThat(news("a", RuleId.RACE_NOT_OURS, "").getFirst())
                 .contains("\"kind\":\"leader\",\"leader\":\"a\",\"timeline\":1");
-        assertThat(news(null, RuleId.RACE_NOT_OURS, "", new Operation.None()))
+        assertThat(news(null, RuleId.RACE_NOT_OURS, "", new ServerTask.None()))
                 .singleElement()
                 .asString()
                 .contains("\"kind\":\"leader\",\"before\":\"a\"");
-        Operation failed =
-                new Operation.Failed(
-                        Operation.Kind.START_AS_STANDBY, Snapshots.AT, "no such file", 2);
+        ServerTask failed =
+                new ServerTask.Failed(
+                        ServerTask.TaskKind.START_AS_STANDBY, Snapshots.AT, "no such file", 2);
         assertThat(news(null, RuleId.RACE_NOT_OURS, "", failed))
                 .singleElement()
                 .asString()
@@ -96,7 +92,8 @@ class SnapshotEventsTest {
                                 null,
                                 RuleId.RACE_NOT_OURS,
                                 "",
-                                new Operation.Succeeded(Operation.Kind.PROMOTE, Snapshots.AT)))
+                                new ServerTask.Succeeded(
+                                        ServerTask.TaskKind.PROMOTE, Snapshots.AT)))
                 .singleElement()
                 .asString()
                 .contains("\"operation\":\"promote\",\"result\":\"succeeded\"");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.cluster.PoolingSettings;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.AgentFixtures;
@@ -72,7 +72,7 @@ class AgentMonitoringTest {
 
     private static LeaderTerm term(long epoch, String began) {
         return new LeaderTerm(
-                new MemberName("a"), epoch, 1, new LeaderTerm.Turn(began, "", "", ""), null);
+                new MemberName("a"), epoch, 1, new LeaderTerm.Transition(began, "", "", ""), null);
     }
 
     @Test
@@ -141,7 +141,8 @@ class AgentMonitoringTest {
         assertThat(overview().has("poolers")).isFalse();
         scene.view =
                 scene.view.withConfig(
-                        ClusterConfig.DEFAULTS.withPooling(PoolingSettings.OFF.withEnabled(true)));
+                        ClusterConfig.DEFAULTS.withPooling(
+                                ClusterPoolingSettings.OFF.withEnabled(true)));
         await(
                 "a serving pooler",
                 () -> {

@@ -3,15 +3,16 @@ package io.tamada.features.observability.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.membership.EtcdMember;
+import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
-import io.tamada.core.port.EtcdCluster.Reply;
-import io.tamada.core.port.EtcdCluster.Status;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EtcdHealthTest {
 
-    private static final Status STATUS = new Status(1, 1, 1, 1, false, 0, 0, 1, "3.5", List.of());
+    private static final EtcdMemberStatus STATUS =
+            new EtcdMemberStatus(1, 1, 1, 1, false, 0, 0, 1, "3.5", List.of());
 
     private static EtcdMember member(String name, boolean learner) {
         return new EtcdMember(1, name, List.of(), List.of(name), learner);
@@ -25,11 +26,11 @@ class EtcdHealthTest {
                         member("c", false),
                         member("d", true));
         return EtcdHealth.check(
-                new Reply.Done<>(new Members(1, members)),
+                new EtcdResult.Done<>(new Members(1, members)),
                 url ->
                         List.of(answering).contains(url)
-                                ? new Reply.Done<>(STATUS)
-                                : new Reply.Unknown<>("timeout"),
+                                ? new EtcdResult.Done<>(STATUS)
+                                : new EtcdResult.Unknown<>("timeout"),
                 () -> List.of("proxy:2379"));
     }
 
@@ -41,13 +42,13 @@ class EtcdHealthTest {
 
     @Test
     void theAgentsOwnEndpointsCountIfNoAdvertisedAddressAnswers() {
-        assertThat(check().sentence(name -> name))
+        assertThat(check().message(name -> name))
                 .isEqualTo("Unreachable etcd endpoints: proxy:2379.");
     }
 
     @Test
     void fourOfFiveVotersTolerateAnotherFailure() {
-        assertThat(new EtcdHealth(5, List.of("e")).sentence(name -> name))
+        assertThat(new EtcdHealth(5, List.of("e")).message(name -> name))
                 .isEqualTo("Voting etcd members that answer: 4 of 5. Unreachable: e.");
     }
 }

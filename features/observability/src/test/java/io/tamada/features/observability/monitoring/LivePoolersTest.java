@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.platform.http.WebQuestions;
+import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +51,7 @@ class LivePoolersTest {
         try {
             rows =
                     ApiJson.MAPPER.valueToTree(
-                            new LivePoolers(new WebQuestions(), new ClusterScene(), Runnable::run)
+                            new LivePoolers(new WebRequests(), new ClusterScene(), Runnable::run)
                                     .list(List.of(tamada, patroni)));
         } finally {
             api.stop(0);

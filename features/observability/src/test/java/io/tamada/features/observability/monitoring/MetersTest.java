@@ -11,9 +11,9 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.features.observability.events.EventKeeper;
+import io.tamada.features.observability.events.EventRecorder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +41,8 @@ class MetersTest {
             ((SettingsResult.Loaded) SettingsReader.read(Map.of("PATRONI_CONFIGURATION", FILE)))
                     .settings();
     private final ClusterScene scene = new ClusterScene();
-    private final EventKeeper events =
-            new EventKeeper(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
+    private final EventRecorder events =
+            new EventRecorder(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Meters meters = new Meters(registry, () -> settings, events, scene.snapshot());
@@ -70,7 +70,8 @@ class MetersTest {
                 new LocalPostgres(
                         scene.postgres.directory(),
                         scene.postgres.process(),
-                        new Operation.Failed(Operation.Kind.REWIND, scene.now(), "no WAL", 1));
+                        new ServerTask.Failed(
+                                ServerTask.TaskKind.REWIND, scene.now(), "no WAL", 1));
         meters.observed(scene.snapshot());
         assertThat(samples())
                 .contains(
@@ -88,7 +89,7 @@ class MetersTest {
                         "tamada_webhook_deliveries_total{result=\"succeeded\",webhook=\"pager\"} 0.0");
         assertThat(samples)
                 .filteredOn(line -> line.matches("tamada_operations_total.* 0\\.0"))
-                .hasSize(2 * Operation.Kind.values().length);
+                .hasSize(2 * ServerTask.TaskKind.values().length);
         for (RuleId rule : RuleId.values()) {
             assertThat(samples)
                     .contains("tamada_decisions_total{rule=\"%s\"} 0.0".formatted(rule.code()));

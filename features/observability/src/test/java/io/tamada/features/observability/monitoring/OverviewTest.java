@@ -14,7 +14,7 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.events.EventLog;
-import io.tamada.platform.http.WebQuestions.Outcome;
+import io.tamada.platform.http.WebRequests.WebResult;
 import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Test;
 /// What the dashboard says at each step of a change of leader.
 class OverviewTest {
 
-    private static final Outcome ANSWERS = new Outcome.Said(200, "{}");
-    private static final Outcome NO_ANSWER = new Outcome.Nothing("timeout");
+    private static final WebResult ANSWERS = new WebResult.Responded(200, "{}");
+    private static final WebResult NO_ANSWER = new WebResult.NoResponse("timeout");
     private static final EventLog NO_EVENTS = EventLog.of("");
 
     private final ClusterScene scene = new ClusterScene();
     private final PredecessorTracker tracker = new PredecessorTracker();
-    private final Map<String, Outcome> live =
+    private final Map<String, WebResult> live =
             new HashMap<>(Map.of("a", ANSWERS, "b", ANSWERS, "c", ANSWERS));
     private @Nullable LeaseState lease;
     private @Nullable EtcdHealth etcd = new EtcdHealth(3, List.of());
@@ -59,9 +59,9 @@ class OverviewTest {
         return json;
     }
 
-    private void expect(String health, String sentence, String... troubled) {
+    private void expect(String health, String message, String... troubled) {
         JsonNode overview = overview();
-        assertThat(overview.path("sentence").asText()).isEqualTo(sentence);
+        assertThat(overview.path("sentence").asText()).isEqualTo(message);
         assertThat(overview.path("health").asText()).isEqualTo(health);
         assertThat(namesWith("trouble")).containsExactly(troubled);
     }
@@ -167,7 +167,9 @@ class OverviewTest {
 
     @Test
     void theShutdownOfTheLeaderIsASwitchover() {
-        live.put("a", new Outcome.Said(200, "{\"tamada\": {\"rule\": {\"code\": \"X910\"}}}"));
+        live.put(
+                "a",
+                new WebResult.Responded(200, "{\"tamada\": {\"rule\": {\"code\": \"X910\"}}}"));
         scene.change("a", member -> member.withState(MemberState.STOPPING));
         expect("warning", "Switchover in progress: a is shutting down, and b or c takes over.");
     }

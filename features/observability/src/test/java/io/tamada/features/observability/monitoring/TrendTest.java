@@ -6,10 +6,10 @@ import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
-import io.tamada.core.postgres.Operation;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatusBuilder;
+import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -36,14 +36,14 @@ class TrendTest {
                         .replication(List.of())
                         .restart(PendingRestart.NONE)
                         .postmasterStart("")
-                        .synchronous(ServerStatus.Synchronous.NONE)
+                        .synchronous(ServerStatus.SyncStatus.NONE)
                         .replay(ServerStatus.Replay.COMPLETE)
                         .build();
         scene.postgres =
                 new LocalPostgres(
                         new DataDirectory.Empty(),
                         new ServerProcess.Answering(status),
-                        new Operation.None());
+                        new ServerTask.None());
         trend.observed(scene.snapshot());
     }
 

@@ -1,11 +1,11 @@
 package io.tamada.features.operations.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
-import io.tamada.command.Operator;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
-import io.tamada.config.StoreSettings;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.config.DcsSettings;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.operations.model.DurableOperation;
@@ -42,9 +42,9 @@ public final class OperationClient implements AutoCloseable {
     private final Consumer<String> out;
 
     /// @param out receives the progress, in whole lines.
-    public OperationClient(StoreSettings settings, String scope, Consumer<String> out)
-            throws Failure {
-        this.etcd = StoreOptions.open(settings);
+    public OperationClient(DcsSettings settings, String scope, Consumer<String> out)
+            throws CommandException {
+        this.etcd = DcsOptions.open(settings);
         this.store =
                 new OperationStore(
                         etcd.kv(),
@@ -56,16 +56,16 @@ public final class OperationClient implements AutoCloseable {
     /// Prints the steps and warnings of a plan, and returns it. Returns null after it has printed
     /// that there is nothing to do.
     ///
-    /// @throws Failure if the request was refused.
-    public PlanResult.@Nullable Planned present(PlanResult result) throws Failure {
+    /// @throws CommandException if the request was refused.
+    public PlanResult.@Nullable Planned present(PlanResult result) throws CommandException {
         return switch (result) {
             case PlanResult.Planned planned -> {
                 out.accept(OperationText.plan(planned));
                 yield planned;
             }
             case PlanResult.InvalidParameters(String message) ->
-                    throw new Failure(ExitCodes.BAD_CONFIGURATION, message);
-            case PlanResult.NotPossible(String message) -> throw new Failure(1, message);
+                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
+            case PlanResult.NotPossible(String message) -> throw new CommandException(1, message);
             case PlanResult.NothingToDo(String message) -> {
                 out.accept(message + "\n");
                 yield null;
@@ -76,19 +76,19 @@ public final class OperationClient implements AutoCloseable {
     /// Starts the operation and, unless `--no-wait` was given, shows its progress until it
     /// finishes.
     ///
-    /// @throws Failure if the operation is refused, or does not succeed.
+    /// @throws CommandException if the operation is refused, or does not succeed.
     public void run(String kind, JsonNode parameters, PlanResult.Planned plan, NoWaitOption noWait)
-            throws Failure {
+            throws CommandException {
         String id = OperationStore.newId();
         DurableOperation operation =
                 DurableOperation.planned(
-                        id, kind, Operator.name(), parameters, plan.steps(), Instant.now());
+                        id, kind, OperatorIdentity.name(), parameters, plan.steps(), Instant.now());
         switch (start(operation, plan)) {
             case OperationStore.StartResult.Created() -> awaitRunner(operation);
             case OperationStore.StartResult.Conflict(String message) ->
-                    throw new Failure(1, message + " See tamada operation list.");
+                    throw new CommandException(1, message + " See tamada operation list.");
             case OperationStore.StartResult.TooLarge(String message) ->
-                    throw new Failure(ExitCodes.BAD_CONFIGURATION, message);
+                    throw new CommandException(ExitCodes.BAD_CONFIGURATION, message);
         }
         out.accept("Started operation %s (%s).\n".formatted(id, kind));
         if (noWait.waits()) {
@@ -100,13 +100,13 @@ public final class OperationClient implements AutoCloseable {
     }
 
     private OperationStore.StartResult start(DurableOperation operation, PlanResult.Planned plan)
-            throws Failure {
+            throws CommandException {
         try {
             return store.start(operation, plan.locks());
         } catch (OperationStoreException failure) {
             throw failure.isRejected()
-                    ? new Failure(1, String.valueOf(failure.getMessage()))
-                    : Failure.ofStore(
+                    ? new CommandException(1, String.valueOf(failure.getMessage()))
+                    : CommandException.ofStore(
                             "%s. Operation %s may have started; see tamada operation list."
                                     .formatted(failure.getMessage(), operation.id()));
         }
@@ -114,7 +114,7 @@ public final class OperationClient implements AutoCloseable {
 
     /// An operation that no agent takes is withdrawn. Otherwise it would begin unexpectedly when
     /// the first agent is upgraded or started.
-    private void awaitRunner(DurableOperation planned) throws Failure {
+    private void awaitRunner(DurableOperation planned) throws CommandException {
         Predicate<StoredOperation> taken =
                 stored ->
                         stored.runner() != null
@@ -122,7 +122,7 @@ public final class OperationClient implements AutoCloseable {
                                 || !stored.isActive();
         if (!taken.test(poll(planned.id(), CLAIM_TIMEOUT, taken))) {
             var _ = request(operations -> operations.cancel(planned.id(), planned.actor()));
-            throw new Failure(
+            throw new CommandException(
                     1,
                     "No agent has taken over operation %s within %d s, so it was cancelled. At least one member must run a release of Tamada that supports %s, with access to its etcd keys."
                             .formatted(planned.id(), CLAIM_TIMEOUT.toSeconds(), planned.kind()));
@@ -132,7 +132,7 @@ public final class OperationClient implements AutoCloseable {
     /// Shows the progress until the operation has finished or the timeout has expired.
     ///
     /// @param timeout null to wait without a limit.
-    StoredOperation follow(String id, @Nullable Duration timeout) throws Failure {
+    StoredOperation follow(String id, @Nullable Duration timeout) throws CommandException {
         ProgressPrinter progress = new ProgressPrinter(out);
         return poll(
                 id,
@@ -144,15 +144,15 @@ public final class OperationClient implements AutoCloseable {
     }
 
     /// Prints the result if the operation has ended in this state, and fails otherwise.
-    void requireState(StoredOperation stored, OperationState expected) throws Failure {
+    void requireState(StoredOperation stored, OperationState expected) throws CommandException {
         DurableOperation operation = stored.operation();
         if (stored.isActive()) {
-            throw new Failure(
+            throw new CommandException(
                     1,
                     "Operation %s has not finished within the timeout, and continues."
                             .formatted(stored.id()));
         }
-        String outcome =
+        String result =
                 switch (operation.state()) {
                     case SUCCEEDED -> "has succeeded";
                     case FAILED -> "has failed";
@@ -160,9 +160,9 @@ public final class OperationClient implements AutoCloseable {
                     default -> "has ended in a state that this release of Tamada does not know";
                 };
         String message =
-                "Operation %s %s. %s".formatted(stored.id(), outcome, operation.result()).strip();
+                "Operation %s %s. %s".formatted(stored.id(), result, operation.result()).strip();
         if (operation.state() != expected) {
-            throw new Failure(1, message);
+            throw new CommandException(1, message);
         }
         out.accept(message + "\n");
     }
@@ -171,7 +171,7 @@ public final class OperationClient implements AutoCloseable {
     /// such as an election after the loss of a node, does not end the wait at once.
     private StoredOperation poll(
             String id, @Nullable Duration timeout, Predicate<StoredOperation> until)
-            throws Failure {
+            throws CommandException {
         long begun = System.nanoTime();
         long answered = begun;
         StoredOperation stored = null;
@@ -186,7 +186,7 @@ public final class OperationClient implements AutoCloseable {
                 if (failure.isRejected()
                         || hasPassed(ETCD_OUTAGE_TIMEOUT, answered)
                         || (stored == null && hasPassed(timeout, begun))) {
-                    throw Failure.ofStore(
+                    throw CommandException.ofStore(
                             "%s. The operation may still be active; follow it with tamada operation wait %s"
                                     .formatted(failure.getMessage(), id));
                 }
@@ -198,7 +198,7 @@ public final class OperationClient implements AutoCloseable {
                 Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-                throw new Failure(
+                throw new CommandException(
                         1, "The command was interrupted. Operation %s continues.".formatted(id));
             }
         }
@@ -208,9 +208,10 @@ public final class OperationClient implements AutoCloseable {
         return time != null && System.nanoTime() - sinceNanos >= time.toNanos();
     }
 
-    static StoredOperation existing(String id, @Nullable StoredOperation stored) throws Failure {
+    static StoredOperation existing(String id, @Nullable StoredOperation stored)
+            throws CommandException {
         if (stored == null) {
-            throw new Failure(
+            throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "ID: found '%s', expected an ID that tamada operation list shows"
                             .formatted(id));
@@ -218,12 +219,14 @@ public final class OperationClient implements AutoCloseable {
         return stored;
     }
 
-    <T extends @Nullable Object> T request(StoreRequest<T> request) throws Failure {
+    <T extends @Nullable Object> T request(StoreRequest<T> request) throws CommandException {
         try {
             return request.send(store);
         } catch (OperationStoreException failure) {
             String message = String.valueOf(failure.getMessage());
-            throw failure.isRejected() ? new Failure(1, message) : Failure.ofStore(message);
+            throw failure.isRejected()
+                    ? new CommandException(1, message)
+                    : CommandException.ofStore(message);
         }
     }
 

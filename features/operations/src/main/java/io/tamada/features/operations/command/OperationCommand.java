@@ -1,13 +1,13 @@
 package io.tamada.features.operations.command;
 
-import io.tamada.command.Format;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.FormatOption;
-import io.tamada.command.Operator;
-import io.tamada.command.StoreCommand;
-import io.tamada.command.StoreOptions;
-import io.tamada.command.StoreOptions.Failure;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.command.OutputFormat;
 import io.tamada.command.TimeOption;
-import io.tamada.config.StoreSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.StoredOperation;
@@ -40,27 +40,28 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: tamada -c CONFIG.yml operation wait 3f9a1c07"
         })
-public final class OperationCommand extends StoreCommand {
+public final class OperationCommand extends DcsCommand {
 
     @Override
-    public void run(StoreOptions store) throws Failure {
-        print(list(store, null, Format.PRETTY));
+    public void run(DcsOptions store) throws CommandException {
+        print(list(store, null, OutputFormat.PRETTY));
     }
 
-    private static String list(StoreOptions store, @Nullable String cluster, Format format)
-            throws Failure {
+    private static String list(DcsOptions store, @Nullable String cluster, OutputFormat format)
+            throws CommandException {
         try (OperationClient client = connect(store, cluster, _ -> {})) {
             return OperationText.list(client.request(OperationStore::list), format);
         }
     }
 
     private static OperationClient connect(
-            StoreOptions store, @Nullable String cluster, Consumer<String> out) throws Failure {
-        StoreSettings settings = store.settings();
-        return new OperationClient(settings, StoreOptions.scope(cluster, settings), out);
+            DcsOptions store, @Nullable String cluster, Consumer<String> out)
+            throws CommandException {
+        DcsSettings settings = store.settings();
+        return new OperationClient(settings, DcsOptions.scope(cluster, settings), out);
     }
 
-    abstract static class OperationSubcommand extends StoreCommand {
+    abstract static class OperationSubcommand extends DcsCommand {
 
         @Option(
                 names = {"-h", "--help"},
@@ -83,7 +84,7 @@ public final class OperationCommand extends StoreCommand {
         @Mixin private FormatOption output = new FormatOption();
 
         @Override
-        public void run(StoreOptions store) throws Failure {
+        public void run(DcsOptions store) throws CommandException {
             print(list(store, cluster, output.format()));
         }
     }
@@ -100,10 +101,10 @@ public final class OperationCommand extends StoreCommand {
 
         @Mixin FormatOption output = new FormatOption();
 
-        abstract void run(OperationClient client, String id) throws Failure;
+        abstract void run(OperationClient client, String id) throws CommandException;
 
         @Override
-        public void run(StoreOptions store) throws Failure {
+        public void run(DcsOptions store) throws CommandException {
             // Progress must not be mixed into output that a program reads.
             Consumer<String> progress = output.format().isForPeople() ? this::print : _ -> {};
             try (OperationClient client =
@@ -123,7 +124,7 @@ public final class OperationCommand extends StoreCommand {
     static final class ShowOperation extends SingleOperationCommand {
 
         @Override
-        void run(OperationClient client, String id) throws Failure {
+        void run(OperationClient client, String id) throws CommandException {
             print(
                     OperationText.show(
                             OperationClient.existing(id, client.request(store -> store.find(id))),
@@ -146,7 +147,7 @@ public final class OperationCommand extends StoreCommand {
         private @Nullable Duration timeout;
 
         @Override
-        void run(OperationClient client, String id) throws Failure {
+        void run(OperationClient client, String id) throws CommandException {
             StoredOperation stored = client.follow(id, timeout);
             printForPrograms(stored);
             client.requireState(stored, OperationState.SUCCEEDED);
@@ -171,16 +172,16 @@ public final class OperationCommand extends StoreCommand {
         private boolean force;
 
         @Override
-        void run(OperationClient client, String id) throws Failure {
+        void run(OperationClient client, String id) throws CommandException {
             if (abandon) {
                 abandon(client, id);
                 return;
             }
             StoredOperation stored =
                     OperationClient.existing(
-                            id, client.request(store -> store.cancel(id, Operator.name())));
+                            id, client.request(store -> store.cancel(id, OperatorIdentity.name())));
             if (!stored.operation().isCancellationAccepted()) {
-                throw new Failure(1, stored.operation().cancellationRefusal());
+                throw new CommandException(1, stored.operation().cancellationRefusal());
             }
             if (stored.isActive() && !noWait.waits()) {
                 report(stored, "is being cancelled");
@@ -191,18 +192,19 @@ public final class OperationCommand extends StoreCommand {
             client.requireState(ended, OperationState.CANCELLED);
         }
 
-        private void abandon(OperationClient client, String id) throws Failure {
+        private void abandon(OperationClient client, String id) throws CommandException {
             if (!OperationClient.existing(id, client.request(store -> store.find(id))).isActive()) {
-                throw new Failure(1, "Operation %s has already finished.".formatted(id));
+                throw new CommandException(1, "Operation %s has already finished.".formatted(id));
             }
             if (!force
                     && !dialogue()
                             .confirm(
                                     "Nothing will be undone, and you must repair what is half done. Abandon operation %s?"
                                             .formatted(id))) {
-                throw new Failure(1, "The operation was not abandoned.");
+                throw new CommandException(1, "The operation was not abandoned.");
             }
-            String reason = "Abandoned by %s. Nothing was undone.".formatted(Operator.name());
+            String reason =
+                    "Abandoned by %s. Nothing was undone.".formatted(OperatorIdentity.name());
             report(
                     OperationClient.existing(
                             id, client.request(store -> store.abandon(id, reason))),

@@ -1,6 +1,6 @@
 package io.tamada.features.operations.command;
 
-import io.tamada.command.Format;
+import io.tamada.command.OutputFormat;
 import io.tamada.config.YamlText;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
@@ -24,7 +24,7 @@ final class OperationText {
 
     private OperationText() {}
 
-    static String list(List<StoredOperation> operations, Format format) {
+    static String list(List<StoredOperation> operations, OutputFormat format) {
         if (isDocument(format)) {
             return document(OperationDocument.OperationList.of(operations).operations(), format);
         }
@@ -53,7 +53,7 @@ final class OperationText {
                 true);
     }
 
-    static String show(StoredOperation stored, Format format) {
+    static String show(StoredOperation stored, OutputFormat format) {
         if (isDocument(format)) {
             return document(OperationDocument.of(stored), format);
         }
@@ -118,12 +118,16 @@ final class OperationText {
         return TIME.format(instant.atZone(ZoneId.systemDefault()));
     }
 
-    private static boolean isDocument(Format format) {
-        return format == Format.JSON || format == Format.YAML || format == Format.YML;
+    private static boolean isDocument(OutputFormat format) {
+        return format == OutputFormat.JSON
+                || format == OutputFormat.YAML
+                || format == OutputFormat.YML;
     }
 
-    private static String document(Object value, Format format) {
+    private static String document(Object value, OutputFormat format) {
         Object plain = ApiJson.MAPPER.convertValue(value, Object.class);
-        return format == Format.JSON ? Format.json(plain) + "\n" : YamlText.block(plain);
+        return format == OutputFormat.JSON
+                ? OutputFormat.json(plain) + "\n"
+                : YamlText.block(plain);
     }
 }

@@ -14,8 +14,8 @@ import io.tamada.features.operations.model.StepCheck;
 import io.tamada.features.operations.model.StepState;
 import io.tamada.features.operations.restart.ClusterAccess.MemberResponse;
 import io.tamada.rest.api.ApiJson;
-import io.tamada.rest.control.Body;
-import io.tamada.rest.control.StartCheck;
+import io.tamada.rest.control.JsonBody;
+import io.tamada.rest.control.TrialStartCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,13 +110,14 @@ public final class RollingRestart implements OperationKind {
                 cluster.send(
                         asked,
                         "POST",
-                        StartCheck.PATH,
+                        TrialStartCheck.PATH,
                         "{}",
                         actor(operation),
                         START_CHECK_TIMEOUT);
         List<String> problems = new ArrayList<>();
         for (int i = 0; i < asked.size(); i++) {
-            StartCheck.Result result = StartCheck.Result.parse(responses.get(i).body());
+            TrialStartCheck.TrialStartResult result =
+                    TrialStartCheck.TrialStartResult.parse(responses.get(i).body());
             if (result != null && result.fails()) {
                 problems.add(
                         "PostgreSQL on %s would not start again: %s. Fix the problem, or use --skip-start-check."
@@ -136,7 +137,7 @@ public final class RollingRestart implements OperationKind {
         Map<String, ServerReport> reports = new HashMap<>();
         for (int i = 0; i < responses.size(); i++) {
             Member member = view.members().get(i);
-            ObjectNode status = Body.parse(responses.get(i).body());
+            ObjectNode status = JsonBody.parse(responses.get(i).body());
             if (status != null && status.has("state")) {
                 reports.put(member.name().value(), ServerReport.of(status, member));
             }

@@ -89,11 +89,11 @@ public final class RollingRestartPlanner {
         for (Member member : members) {
             // A delayed standby is tagged nofailover, and does not stream at times.
             boolean excused = member.state() == MemberState.RUNNING && member.tags().neverLeads();
-            String trouble = MemberHealth.trouble(cluster, member);
-            if (trouble != null && !excused) {
+            String problem = MemberHealth.problem(cluster, member);
+            if (problem != null && !excused) {
                 obstacles.add(
                         "%s is not healthy: %s. Repair it first, or name the other members to restart only them."
-                                .formatted(member.name(), trouble));
+                                .formatted(member.name(), problem));
             }
         }
         return obstacles;
@@ -108,7 +108,7 @@ public final class RollingRestartPlanner {
                         .filter(
                                 member ->
                                         !member.equals(cluster.leaderMember())
-                                                && MemberHealth.trouble(cluster, member) == null)
+                                                && MemberHealth.problem(cluster, member) == null)
                         .toList();
         List<OperationStep> steps =
                 new ArrayList<>(
@@ -142,7 +142,7 @@ public final class RollingRestartPlanner {
             warnings.add(
                     "The agent of %s is down, so its server is not restarted.".formatted(absent));
         }
-        ClusterConfig.Synchronous synchronous = config(cluster).synchronous();
+        ClusterConfig.SyncSettings synchronous = config(cluster).synchronous();
         List<Member> confirming =
                 standbys.stream().filter(standby -> !standby.tags().neverSynchronous()).toList();
         if (synchronous.isOn() && synchronous.strict() && confirming.size() == 1) {

@@ -7,7 +7,7 @@ import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepState;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +62,7 @@ final class OperationCodec {
 
     static String encode(DurableOperation operation) {
         ObjectNode json =
-                Body.empty()
+                JsonBody.empty()
                         .put("version", VERSION)
                         .put("id", operation.id())
                         .put("kind", operation.kind())
@@ -96,7 +96,7 @@ final class OperationCodec {
 
     /// Never fails. A record that this release cannot interpret has the state `UNKNOWN`.
     static DurableOperation decode(String id, String text) {
-        ObjectNode json = Objects.requireNonNullElseGet(Body.parse(text), Body::empty);
+        ObjectNode json = Objects.requireNonNullElseGet(JsonBody.parse(text), JsonBody::empty);
         OperationState state = constant(OperationState.values(), json.path("state"));
         boolean understood = json.path("version").asInt() == VERSION;
         List<OperationStep> steps = new ArrayList<>();
@@ -114,7 +114,7 @@ final class OperationCodec {
                         id,
                         json.path("kind").asText(),
                         json.path("actor").asText(),
-                        json.has("parameters") ? json.path("parameters") : Body.empty(),
+                        json.has("parameters") ? json.path("parameters") : JsonBody.empty(),
                         understood && state != null ? state : OperationState.UNKNOWN,
                         steps,
                         notes,

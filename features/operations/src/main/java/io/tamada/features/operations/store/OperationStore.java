@@ -4,9 +4,9 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.TxnAnswer;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
@@ -181,7 +181,7 @@ public final class OperationStore {
     public @Nullable RunnerClaim claim(StoredOperation seen, String member, Duration ttl)
             throws OperationStoreException {
         long lease = answer(kv.leaseGrant(ttl.toSeconds(), TIMEOUT)).leaseId();
-        TxnAnswer result =
+        TxnResult result =
                 commit(
                         List.of(
                                 unchanged(seen),
@@ -213,7 +213,7 @@ public final class OperationStore {
         if (finished) {
             writes.addAll(unlock(seen));
         }
-        TxnAnswer result = commit(List.of(held(claim), unchanged(seen)), writes);
+        TxnResult result = commit(List.of(held(claim), unchanged(seen)), writes);
         if (!result.succeeded()) {
             return null;
         }
@@ -354,17 +354,18 @@ public final class OperationStore {
         return Bytes.utf8(runners + id);
     }
 
-    private TxnAnswer commit(List<Compare> conditions, List<Op> requests)
+    private TxnResult commit(List<Compare> conditions, List<Op> requests)
             throws OperationStoreException {
         return answer(kv.txn(new Txn(conditions, requests, List.of()), TIMEOUT));
     }
 
-    private static <T> T answer(KvReply<T> reply) throws OperationStoreException {
-        return switch (reply) {
-            case KvReply.Answered<T>(T value) -> value;
-            case KvReply.NotApplied<T>(KvReply.Cause cause, String reason) ->
-                    throw new OperationStoreException(reason, cause == KvReply.Cause.REJECTED);
-            case KvReply.Unknown<T>(String reason) ->
+    private static <T> T answer(KvResult<T> response) throws OperationStoreException {
+        return switch (response) {
+            case KvResult.Answered<T>(T value) -> value;
+            case KvResult.NotApplied<T>(KvResult.NotAppliedCause cause, String reason) ->
+                    throw new OperationStoreException(
+                            reason, cause == KvResult.NotAppliedCause.REJECTED);
+            case KvResult.Unknown<T>(String reason) ->
                     throw new OperationStoreException(reason, false);
         };
     }

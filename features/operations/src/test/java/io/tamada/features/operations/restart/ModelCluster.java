@@ -12,7 +12,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;
 import io.tamada.features.api.ClusterScene;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,7 +116,7 @@ final class ModelCluster implements ClusterAccess {
             @Nullable String body,
             String actor,
             Duration timeout) {
-        JsonNode request = Objects.requireNonNull(Body.parse(body == null ? "{}" : body));
+        JsonNode request = Objects.requireNonNull(JsonBody.parse(body == null ? "{}" : body));
         return members.stream()
                 .map(member -> answer(member, method + " " + path, request))
                 .toList();
@@ -173,7 +173,7 @@ final class ModelCluster implements ClusterAccess {
         int stage = server.recovery;
         server.recovery =
                 member.role().isLeading() && stage <= NOT_STREAMING ? 0 : Math.max(0, stage - 1);
-        ObjectNode status = Body.empty().put("role", member.role().text());
+        ObjectNode status = JsonBody.empty().put("role", member.role().text());
         if (server.startFails && server.starts > 0) {
             return status.put("state", "start failed");
         }

@@ -20,7 +20,7 @@ import io.tamada.features.operations.model.OperationTransitions.StepTransition;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
 import io.tamada.features.operations.model.StepCheck;
-import io.tamada.rest.control.Body;
+import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,7 +40,7 @@ class RollingRestartScenariosTest {
 
     private PlanResult plan(String parameters) {
         return RollingRestartPlanner.plan(
-                Objects.requireNonNull(Body.parse(parameters)), cluster.view());
+                Objects.requireNonNull(JsonBody.parse(parameters)), cluster.view());
     }
 
     private DurableOperation start(String parameters) {
@@ -49,7 +49,7 @@ class RollingRestartScenariosTest {
                 "1",
                 RollingRestartPlanner.KIND,
                 "ann",
-                Objects.requireNonNull(Body.parse(parameters)),
+                Objects.requireNonNull(JsonBody.parse(parameters)),
                 steps,
                 Instant.EPOCH);
     }
@@ -95,7 +95,8 @@ class RollingRestartScenariosTest {
 
     private void synchronous(SynchronousMode mode, String... standbys) {
         cluster.configure(
-                config -> config.withSynchronous(new ClusterConfig.Synchronous(mode, true, 1, -1)));
+                config ->
+                        config.withSynchronous(new ClusterConfig.SyncSettings(mode, true, 1, -1)));
         cluster.scene.view = cluster.view().withSync(new SyncState("a", List.of(standbys), 0));
     }
 
@@ -271,7 +272,7 @@ class RollingRestartScenariosTest {
         DurableOperation requested =
                 OperationTransitions.afterCheck(operation, StepCheck.execute("")).operation();
         var waits =
-                new FailoverRequest.Options(
+                new FailoverRequest.FailoverOptions(
                         new StopOptions(Duration.ofMinutes(1), false), false, null);
         cluster.scene.view =
                 cluster.view().withFailover(new FailoverRequest("a", "b", null, null, 1, waits));

@@ -10,9 +10,9 @@ import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
-import io.tamada.dcs.kv.EtcdKv.RangeAnswer;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvReply;
+import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
 import io.tamada.dcs.kv.Txn.Op;
 import io.tamada.features.operations.MemoryEtcd;
@@ -72,14 +72,14 @@ class OperationStoreTest {
     }
 
     private List<KeyValue> keysBelow(Bytes prefix) {
-        return ((KvReply.Answered<RangeAnswer>) etcd.range(new KeyRange.Prefix(prefix), TTL))
+        return ((KvResult.Answered<RangeResult>) etcd.range(new KeyRange.Prefix(prefix), TTL))
                 .value()
                 .kvs();
     }
 
     private void write(Op op) {
         assertThat(etcd.txn(new Txn(List.of(), List.of(op), List.of()), TTL))
-                .isInstanceOf(KvReply.Answered.class);
+                .isInstanceOf(KvResult.Answered.class);
     }
 
     private Bytes recordKey(String id) {

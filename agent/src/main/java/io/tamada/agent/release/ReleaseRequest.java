@@ -1,0 +1,37 @@
+package io.tamada.agent.release;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.dcs.EtcdClientSettings;
+import java.io.IOException;
+import java.util.List;
+
+/// The input of [ReleaseMain]. It is captured from the running agent, because the configuration
+/// files may have changed since the agent read them.
+///
+/// @param etcdUrls the endpoints of the managed etcd; empty for an external etcd.
+public record ReleaseRequest(
+        EtcdClientSettings etcd,
+        List<String> etcdUrls,
+        String namespace,
+        String scope,
+        LeaderKey key) {
+
+    /// The request is passed in the environment, because it contains the etcd password and other
+    /// users can read a command line.
+    static final String VARIABLE = "TAMADA_RELEASE_ORDER";
+
+    String json() throws IOException {
+        return mapper().writeValueAsString(this);
+    }
+
+    static ReleaseRequest of(String json) throws IOException {
+        return mapper().readValue(json, ReleaseRequest.class);
+    }
+
+    /// Unknown properties are ignored, because methods such as `isLoopback` are serialized too.
+    private static ObjectMapper mapper() {
+        return new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+}

@@ -1,0 +1,55 @@
+package io.tamada.chaos.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The programs of PostgreSQL that clusters are made of.
+public final class TestBinaries {
+
+    private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
+
+    /// Those of the newest version that is installed.
+    public static final Path POSTGRES = installed(newest());
+
+    private TestBinaries() {}
+
+    private static int newest() {
+        try (Stream<Path> versions = Files.list(INSTALLED)) {
+            return versions.map(version -> version.getFileName().toString())
+                    .filter(name -> name.matches("[0-9]+"))
+                    .flatMapToInt(name -> IntStream.of(Integer.parseInt(name)))
+                    .filter(major -> isServer(installed(major)))
+                    .max()
+                    .orElseThrow(() -> new IllegalStateException("no server in " + INSTALLED));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static Path installed(int major) {
+        return INSTALLED.resolve(major + "/bin");
+    }
+
+    static boolean isServer(Path binDirectory) {
+        return Files.isExecutable(binDirectory.resolve("postgres"));
+    }
+
+    /// The version that a program tells, such as `17.10`.
+    static String version(String... line) {
+        String reported =
+                Launched.run(
+                        Launched.As.CALLER, Path.of("/"), Duration.ofSeconds(30), List.of(line));
+        for (String word : reported.split("\\s+", -1)) {
+            if (word.matches("[0-9]+[.a-z].*")) {
+                return word.replaceFirst("-.*", "");
+            }
+        }
+        throw new IllegalStateException(String.join(" ", line) + " tells no version: " + reported);
+    }
+}

@@ -1,0 +1,65 @@
+package io.tamada.cli.setup;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.RestSettings;
+import io.tamada.config.Secret;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The logins that must be the same on all nodes of a cluster.
+enum ClusterAccount {
+    SUPERUSER("--superuser-password", "postgresql.authentication.superuser.password"),
+    REPLICATION("--replication-password", "postgresql.authentication.replication.password"),
+    RESTAPI("--api-password", "restapi.authentication.password");
+
+    final String option;
+    final String setting;
+
+    ClusterAccount(String option, String setting) {
+        this.option = option;
+        this.setting = setting;
+    }
+
+    String passwordVariable() {
+        return "PATRONI_" + name() + "_PASSWORD";
+    }
+
+    String userVariable() {
+        return "PATRONI_" + name() + "_USERNAME";
+    }
+
+    /// Returns the password that applies unless the operator chooses one.
+    Secret derivedPassword(Secret secret) {
+        return secret.derived(name().toLowerCase(Locale.ROOT));
+    }
+
+    /// @param takenOver whether the cluster started from an existing server.
+    String defaultUser(boolean takenOver) {
+        return switch (this) {
+            case SUPERUSER -> takenOver ? "tamada" : "postgres";
+            case REPLICATION -> NodePlan.REPLICATOR;
+            case RESTAPI -> "tamada";
+        };
+    }
+
+    String user(AgentSettings settings) {
+        RestSettings.RestCredentials api = settings.rest().authentication();
+        return Objects.requireNonNullElse(
+                switch (this) {
+                    case SUPERUSER -> settings.postgresql().superuser().username();
+                    case REPLICATION -> settings.postgresql().replication().username();
+                    case RESTAPI -> api == null ? null : api.username();
+                },
+                defaultUser(false));
+    }
+
+    @Nullable Secret password(AgentSettings settings) {
+        RestSettings.RestCredentials api = settings.rest().authentication();
+        return switch (this) {
+            case SUPERUSER -> settings.postgresql().superuser().password();
+            case REPLICATION -> settings.postgresql().replication().password();
+            case RESTAPI -> api == null ? null : api.password();
+        };
+    }
+}

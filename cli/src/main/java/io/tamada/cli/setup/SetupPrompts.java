@@ -1,0 +1,321 @@
+package io.tamada.cli.setup;
+
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.Prompter;
+import io.tamada.config.NewCluster;
+import io.tamada.config.Secret;
+import io.tamada.core.net.HostPort;
+import io.tamada.dcs.codec.TlsNames;
+import io.tamada.node.OwnHost;
+import io.tamada.node.etcd.ClusterSecret;
+import io.tamada.platform.os.UnixUser;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// From options, answers and defaults to a [NodePlan].
+///
+/// @param dialogue null where nobody is asked.
+record SetupPrompts(
+        SetupOptions options, Map<String, String> environment, @Nullable Prompter dialogue) {
+
+    private static final String NONE = "none";
+    private static final int SECRET_BYTES = 24;
+    private static final int MAX_PORT = 65_535;
+    private static final int ETCD_PORT = 2379;
+
+    /// @param running the data directory of a server that runs on the port; null for none.
+    /// @param isUsed whether that server holds anything.
+    NodePlan plan(@Nullable Path running, boolean isUsed) throws CommandException {
+        checkNumbers();
+        List<String> tlsNames = tlsNames();
+        String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
+        String join = answer(options.join, "Other nodes that run already", NONE);
+        List<String> others = new ArrayList<>();
+        for (String one : join.equalsIgnoreCase(NONE) ? List.<String>of() : items(join)) {
+            others.add(host("--join", one));
+        }
+        Secret secret = secret(others.isEmpty());
+        String name =
+                name(
+                        "--name",
+                        answer(
+                                options.name,
+                                "Name of this node",
+                                GenerateConfigCommand.hostName()));
+        String address =
+                host(
+                        "--address",
+                        answer(
+                                options.address,
+                                "Address at which the others reach it",
+                                ownAddress(others)));
+        // The line that the first node prints has all that must be the same.
+        boolean isTold =
+                environment.containsKey(SetupOptions.SECRET_VARIABLE) && options.join != null;
+        List<HostPort> etcd =
+                etcd(
+                        isTold && options.etcd == null
+                                ? SetupOptions.HERE
+                                : answer(
+                                        options.etcd,
+                                        "etcd: here, looked after by the nodes, or its addresses",
+                                        SetupOptions.HERE));
+        Path usual = running != null && isUsed && others.isEmpty() ? running : usualData(cluster);
+        Path data =
+                PathCheck.checked(
+                        "--data-dir",
+                        options.data != null
+                                ? options.data
+                                : Path.of(answer(null, "Data directory", usual.toString())));
+        boolean takenOver = others.isEmpty() ? data.equals(running) : options.takenOver;
+        Map<ClusterAccount, Secret> passwords = passwords(isTold || takenOver);
+        Prompter aboutCluster = others.isEmpty() ? dialogue : null;
+        boolean pooling =
+                options.pooling
+                        || (aboutCluster != null
+                                && aboutCluster.confirm(
+                                        "Pool connections with PgBouncer, on ports %d and %d?"
+                                                .formatted(
+                                                        options.poolerPort,
+                                                        options.poolerPort + 1)));
+        return new NodePlan(
+                cluster,
+                name,
+                address,
+                others,
+                etcd,
+                data,
+                secret,
+                passwords,
+                takenOver,
+                pooling,
+                synchronous(aboutCluster),
+                tlsNames,
+                options);
+    }
+
+    private NewCluster.SyncPreset synchronous(@Nullable Prompter asked) throws CommandException {
+        if (options.synchronous != null) {
+            return options.synchronous;
+        }
+        return asked != null
+                        && asked.confirm(
+                                "With asynchronous replication, a failover can lose the most recent commits.\n"
+                                        + "Use synchronous replication, in which every commit waits for a standby?")
+                ? NewCluster.SyncPreset.ON
+                : NewCluster.SyncPreset.OFF;
+    }
+
+    private List<String> tlsNames() throws CommandException {
+        List<String> written = TlsNames.split(String.join(",", options.tlsNames));
+        if (written.size() > TlsNames.MAXIMUM_COUNT) {
+            throw wrong(
+                    "--tls-name", written.size() + " names", "at most " + TlsNames.MAXIMUM_COUNT);
+        }
+        List<String> names = new ArrayList<>();
+        for (String text : written) {
+            String name = TlsNames.normalized(text);
+            if (name == null) {
+                throw wrong(
+                        "--tls-name",
+                        "'" + text.replaceAll(".*@", "***@") + "'",
+                        TlsNames.EXPECTED);
+            }
+            names.add(name);
+        }
+        return names;
+    }
+
+    private void checkNumbers() throws CommandException {
+        requireInRange("--port", options.port, 1, MAX_PORT);
+        requireInRange("--api-port", options.apiPort, 1, MAX_PORT);
+        requireInRange("--etcd-port", options.etcdPort, 1, MAX_PORT - 1);
+        requireInRange("--ttl", options.ttl, NewCluster.MIN_TTL, NewCluster.MAX_TTL);
+        requireInRange("--pooler-port", options.poolerPort, 1, MAX_PORT - 1);
+    }
+
+    private String answer(@Nullable String given, String question, String usual)
+            throws CommandException {
+        if (given != null) {
+            return given.strip();
+        }
+        return dialogue == null ? usual : dialogue.prompt(question, usual);
+    }
+
+    private Secret secret(boolean isFirst) throws CommandException {
+        String given = environment.getOrDefault(SetupOptions.SECRET_VARIABLE, "").strip();
+        if (given.isEmpty() && isFirst) {
+            byte[] random = new byte[SECRET_BYTES];
+            new SecureRandom().nextBytes(random);
+            return new Secret(HexFormat.of().formatHex(random));
+        }
+        if (given.isEmpty() && dialogue != null) {
+            given = dialogue.secret("Secret of the cluster").strip();
+        }
+        return checkedSecret(
+                SetupOptions.SECRET_VARIABLE,
+                given,
+                isFirst
+                        ? "the output of `openssl rand -hex 24`"
+                        : "tamada.node.secret in the file of another node");
+    }
+
+    /// @param example where the user gets a valid secret.
+    static Secret checkedSecret(String variable, String given, String example)
+            throws CommandException {
+        String text = given.strip();
+        if (text.length() < ClusterSecret.SHORTEST || hasControlCharacter(text)) {
+            throw wrong(
+                    variable,
+                    text.length() + " characters",
+                    "one line of %d or more characters: %s"
+                            .formatted(ClusterSecret.SHORTEST, example));
+        }
+        return new Secret(text);
+    }
+
+    private static boolean hasControlCharacter(String text) {
+        return text.chars().anyMatch(Character::isISOControl);
+    }
+
+    /// An option takes precedence over a variable. An empty password stands for the derived one.
+    ///
+    /// @param isSettled whether the operator has no choice of the superuser's password.
+    private Map<ClusterAccount, Secret> passwords(boolean isSettled) throws CommandException {
+        Map<ClusterAccount, Secret> passwords = new EnumMap<>(ClusterAccount.class);
+        for (ClusterAccount account : ClusterAccount.values()) {
+            String given = options.password(account);
+            if (given == null) {
+                given = environment.get(account.passwordVariable());
+            }
+            if (given == null
+                    && account == ClusterAccount.SUPERUSER
+                    && !isSettled
+                    && dialogue != null
+                    && dialogue.confirm("Choose the superuser's password yourself?")) {
+                given = dialogue.secret("Password");
+            }
+            if (given != null) {
+                put(passwords, account, given);
+            }
+        }
+        return passwords;
+    }
+
+    private static void put(
+            Map<ClusterAccount, Secret> passwords, ClusterAccount account, String given)
+            throws CommandException {
+        // As in the configuration file, the line break that ends a value is not part of it.
+        String password = given.replaceFirst("[\\r\\n]+\\z", "");
+        if (hasControlCharacter(password)) {
+            throw wrong(account.option, "a line break or another control character", "one line");
+        }
+        if (password.isEmpty()) {
+            passwords.remove(account);
+        } else {
+            passwords.put(account, new Secret(password));
+        }
+    }
+
+    /// Prompts for a password that the cluster has rejected.
+    NodePlan promptAgain(NodePlan plan, ClusterAccount account, String user)
+            throws CommandException {
+        Map<ClusterAccount, Secret> passwords = new HashMap<>(plan.passwords());
+        put(
+                passwords,
+                account,
+                Objects.requireNonNull(dialogue)
+                        .secret(
+                                "The cluster rejects the password of %s. Enter %s of a running node"
+                                        .formatted(user, account.setting)));
+        return plan.withPasswords(passwords);
+    }
+
+    private static List<HostPort> etcd(String text) throws CommandException {
+        List<HostPort> hosts = new ArrayList<>();
+        for (String one :
+                text.equalsIgnoreCase(SetupOptions.HERE) ? List.<String>of() : items(text)) {
+            HostPort host = HostPort.parse(one.replaceAll("^http://|/$", ""), ETCD_PORT);
+            if (host == null) {
+                throw wrong(
+                        "--etcd",
+                        "'" + one.replaceAll(".*@", "***@") + "'",
+                        "here, or HOST:PORT; PATRONI_ETCD3_* variables give TLS and a user");
+            }
+            hosts.add(host);
+        }
+        return hosts;
+    }
+
+    private static List<String> items(String text) {
+        return List.of(text.replaceAll("^[,\\s]+|[,\\s]+$", "").split("[,\\s]+", -1));
+    }
+
+    /// The one from which the kernel would send to another node. No packet leaves.
+    private String ownAddress(List<String> others) {
+        if (others.isEmpty() || options.address != null) {
+            return OwnHost.guess();
+        }
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(others.getFirst(), options.apiPort));
+            return socket.getLocalAddress().getHostAddress();
+        } catch (IOException noRoute) {
+            return OwnHost.guess();
+        }
+    }
+
+    private static Path usualData(String cluster) {
+        UnixUser postgres = NodeFile.isRoot() ? UnixUser.byName("postgres") : null;
+        return Path.of(
+                postgres == null
+                        ? System.getProperty("user.home") + "/.local/share"
+                        : postgres.home(),
+                "tamada",
+                cluster);
+    }
+
+    private static String name(String option, String text) throws CommandException {
+        if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
+            throw wrong(
+                    option,
+                    "'" + text + "'",
+                    "up to 63 letters, digits, dots, dashes and underscores");
+        }
+        return text;
+    }
+
+    private static String host(String option, String text) throws CommandException {
+        HostPort host = HostPort.parse(text, 0);
+        if (host == null
+                || host.port() != 0
+                || List.of("*", "0.0.0.0", "::").contains(host.host())) {
+            throw wrong(option, "'" + text + "'", "a machine's name or address, without a port");
+        }
+        return host.host();
+    }
+
+    private static void requireInRange(String option, int value, int least, int most)
+            throws CommandException {
+        if (value < least || value > most) {
+            throw wrong(option, Integer.toString(value), least + " to " + most);
+        }
+    }
+
+    static CommandException wrong(String option, String found, String expected) {
+        return new CommandException(
+                ExitCodes.BAD_CONFIGURATION,
+                "%s: found %s, expected %s".formatted(option, found, expected));
+    }
+}

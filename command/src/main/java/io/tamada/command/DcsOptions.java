@@ -1,0 +1,252 @@
+package io.tamada.command;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
+import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.core.port.ControlStore;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that locate the cluster, shared by all commands that read the DCS.
+public final class DcsOptions {
+
+    /// The file that `tamada setup` writes when it runs as root.
+    public static final Path MACHINES_FILE = Path.of("/etc/tamada/tamada.yml");
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @Option(
+            names = {"-c", "--config-file"},
+            paramLabel = "FILE",
+            description =
+                    "An agent's YAML file or patronictl's; default: $PATRONICTL_CONFIG_FILE, then"
+                            + " that of `tamada setup`, then ~/.config/patroni/patronictl.yaml.")
+    private @Nullable Path file;
+
+    @Option(
+            names = {"-d", "--dcs-url", "--dcs"},
+            paramLabel = "HOST:PORT",
+            description = "etcd, in the place of what the file says; default: $DCS_URL.")
+    private @Nullable String store;
+
+    @Option(
+            names = {"-k", "--insecure"},
+            description = "Do not check the certificates of the members' API.")
+    private boolean insecure;
+
+    /// Aborts the command with an error message and an exit code.
+    public static final class CommandException extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        public final int code;
+        final boolean isBare;
+        public final boolean isOfStore;
+
+        public CommandException(int code, String message) {
+            this(code, message, false, false);
+        }
+
+        private CommandException(int code, String message, boolean isBare, boolean isOfStore) {
+            super(message);
+            this.code = code;
+            this.isBare = isBare;
+            this.isOfStore = isOfStore;
+        }
+
+        /// Creates the failure for an unreachable DCS, from which some commands can recover.
+        public static CommandException ofStore(String message) {
+            return new CommandException(1, message, false, true);
+        }
+
+        /// Creates a failure whose message is printed without the prefix `Error:`.
+        public static CommandException bare(int code, String message) {
+            return new CommandException(code, message, true, false);
+        }
+    }
+
+    /// The state of one cluster as read from the DCS.
+    public record Cluster(String scope, ControlStore.ClusterReadResult.Seen seen) {
+
+        public ClusterView view() {
+            return seen.view();
+        }
+    }
+
+    public static DcsOptions of(@Nullable Path file, @Nullable String store) {
+        DcsOptions options = new DcsOptions();
+        options.file = file;
+        options.store = store;
+        return options;
+    }
+
+    /// Fills in the options that the command lacks from those given before the command's name.
+    public DcsOptions or(DcsOptions outer) {
+        file = file == null ? outer.file : file;
+        store = store == null ? outer.store : store;
+        insecure |= outer.insecure;
+        return this;
+    }
+
+    public DcsSettings settings() throws CommandException {
+        return switch (DcsSettings.read(place(), url(), System.getenv())) {
+            case DcsSettings.DcsSettingsResult.Loaded(var settings) ->
+                    insecure ? settings.insecure() : settings;
+            case DcsSettings.DcsSettingsResult.Refused(var errors) ->
+                    throw new CommandException(
+                            ExitCodes.BAD_CONFIGURATION,
+                            hasNothing(errors)
+                                    ? "no configuration: give -c FILE or set PATRONICTL_CONFIG_FILE"
+                                            + " (looked for %s)".formatted(usual())
+                                    : String.join("\n", errors));
+        };
+    }
+
+    /// Whether no DCS is configured at all, by an option, a file or the environment.
+    private boolean hasNothing(List<String> errors) {
+        return place() == null
+                && url() == null
+                && errors.stream()
+                        .allMatch(error -> error.startsWith("environment: etcd3: found nothing"));
+    }
+
+    /// Reads the file as an agent's configuration. Returns null if there is no file, or if it has
+    /// neither a member name nor a data directory, as is the case for patronictl's file.
+    public @Nullable SettingsResult agentFile() {
+        Path place = place();
+        if (place == null) {
+            return null;
+        }
+        SettingsResult read = SettingsReader.read(place, System.getenv());
+        boolean operators =
+                read instanceof SettingsResult.Refused(var errors, _)
+                        && errors.stream().anyMatch(line -> line.contains(": name: found nothing"))
+                        && errors.stream()
+                                .anyMatch(l -> l.contains(": postgresql.data_dir: found nothing"));
+        return operators ? null : read;
+    }
+
+    private @Nullable String url() {
+        String named = System.getenv("DCS_URL");
+        return store != null || named == null || named.isEmpty() ? store : named;
+    }
+
+    /// Returns the agent's settings, or null if the file is not a valid agent configuration.
+    public @Nullable AgentSettings agent() {
+        return agentFile() instanceof SettingsResult.Loaded(var loaded, _) ? loaded : null;
+    }
+
+    /// Returns the agent's settings or fails. Commands that act on the local agent use this.
+    public AgentSettings requireAgent() throws CommandException {
+        return switch (agentFile()) {
+            case SettingsResult.Loaded(var loaded, _) -> loaded;
+            case SettingsResult.Refused(var errors, _) ->
+                    throw new CommandException(
+                            ExitCodes.BAD_CONFIGURATION, String.join("\n", errors));
+            case null ->
+                    throw new CommandException(
+                            ExitCodes.BAD_CONFIGURATION,
+                            "found no agent's configuration, expected -c FILE");
+        };
+    }
+
+    /// Returns the configuration file to use, or null if there is none.
+    public @Nullable Path place() {
+        if (file != null) {
+            return file;
+        }
+        String named = System.getenv("PATRONICTL_CONFIG_FILE");
+        if (named != null && !named.isEmpty()) {
+            return Path.of(named);
+        }
+        return Stream.of(usersFile(), MACHINES_FILE, usual())
+                .filter(Files::isReadable)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the file that `tamada setup` writes when it does not run as root.
+    public static Path usersFile() {
+        return Path.of(System.getProperty("user.home", "/"), ".config/tamada/tamada.yml");
+    }
+
+    private static Path usual() {
+        return Path.of(System.getProperty("user.home", "/"), ".config/patroni/patronictl.yaml");
+    }
+
+    /// Returns the name of the cluster, from the argument or else from the configuration.
+    public static String scope(@Nullable String named, DcsSettings settings)
+            throws CommandException {
+        String scope = named == null ? settings.scope() : named;
+        if (scope == null) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "scope: found nothing, expected the name of the cluster as an argument, or"
+                            + " scope in the configuration file");
+        }
+        return scope;
+    }
+
+    /// Reads each of the clusters with a linearizable read.
+    public static List<Cluster> read(DcsSettings settings, List<String> scopes)
+            throws CommandException {
+        try (EtcdConnection etcd = open(settings)) {
+            List<Cluster> clusters = new ArrayList<>();
+            for (String scope : scopes) {
+                var control = new PatroniControlStore(etcd.kv(), settings.namespace(), scope);
+                switch (control.read(TIMEOUT)) {
+                    case ControlStore.ClusterReadResult.Seen seen ->
+                            clusters.add(new Cluster(scope, seen));
+                    case ControlStore.ClusterReadResult.Unreachable(String reason) ->
+                            throw CommandException.ofStore("etcd does not answer: " + reason);
+                }
+            }
+            return clusters;
+        }
+    }
+
+    /// Reads one cluster with a linearizable read.
+    public static Cluster read(DcsSettings settings, String scope) throws CommandException {
+        return read(settings, List.of(scope)).getFirst();
+    }
+
+    /// Connects to the DCS, runs a request for one cluster and closes the connection.
+    public static <T> T query(
+            DcsSettings settings, String scope, Function<PatroniControlStore, T> request)
+            throws CommandException {
+        try (EtcdConnection etcd = open(settings)) {
+            return request.apply(new PatroniControlStore(etcd.kv(), settings.namespace(), scope));
+        }
+    }
+
+    /// Aborts the command if a write was refused or its result is unknown.
+    public static void require(WriteResult result) throws CommandException {
+        switch (result) {
+            case WriteResult.Done() -> {}
+            case WriteResult.Refused(String reason) -> throw new CommandException(1, reason);
+            case WriteResult.Unknown(String reason) -> throw new CommandException(1, reason);
+        }
+    }
+
+    /// Opens a connection to etcd, which the caller has to close.
+    public static EtcdConnection open(DcsSettings settings) throws CommandException {
+        try {
+            return EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()));
+        } catch (IllegalArgumentException wrong) {
+            throw new CommandException(ExitCodes.BAD_CONFIGURATION, "etcd3: " + wrong.getMessage());
+        }
+    }
+}

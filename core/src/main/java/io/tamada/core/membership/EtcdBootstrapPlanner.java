@@ -1,0 +1,354 @@
+package io.tamada.core.membership;
+
+import io.tamada.core.membership.EtcdBootstrapFacts.ClusterTrace;
+import io.tamada.core.membership.EtcdBootstrapFacts.DiskState;
+import io.tamada.core.membership.EtcdBootstrapPlan.BootstrapAction;
+import io.tamada.core.membership.MembershipSettings.Founding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A node's own way into etcd: go on with what is there, join those who have a cluster, found one
+/// where nobody has, or wait.
+///
+/// Why there is no second founder: a node writes down whom it has chosen before it tells, and takes
+/// the choice back only when the chosen one has itself chosen a lower id, which it never takes back
+/// in turn. Who founds has at least {@link MembershipSettings#founders()} nodes behind it. Where
+/// fewer than twice as many are started at first, two such groups share a node, and that one has
+/// chosen once.
+public final class EtcdBootstrapPlanner {
+
+    /// So often in a row a cluster has to answer without our member before its data are given up.
+    static final int PROOFS = 3;
+
+    private final EtcdBootstrapFacts facts;
+
+    private EtcdBootstrapPlanner(EtcdBootstrapFacts facts) {
+        this.facts = facts;
+    }
+
+    public static EtcdBootstrapPlan plan(EtcdBootstrapFacts facts) {
+        return new EtcdBootstrapPlanner(facts).decide();
+    }
+
+    private EtcdBootstrapPlan decide() {
+        if (hasLeft()) {
+            return planOf(MembershipRule.HAS_LEFT, "", new BootstrapAction.None());
+        }
+        return switch (facts.disk()) {
+            case UNUSABLE -> planOf(MembershipRule.DISK_UNUSABLE, "", new BootstrapAction.Wait());
+            case DATA -> withData();
+            case EMPTY -> withoutData();
+        };
+    }
+
+    /// Who leaves runs its member until the others have removed it.
+    private boolean hasLeft() {
+        List<EtcdMember> members = facts.members();
+        return facts.leavePublished()
+                && members != null
+                && ownMember(members, facts.known() == null ? 0 : facts.known().memberId()) == null
+                && (facts.disk() != DiskState.DATA || facts.missing() >= PROOFS);
+    }
+
+    // --- There are data of a member ---
+
+    private EtcdBootstrapPlan withData() {
+        KnownCluster known = facts.known();
+        List<EtcdMember> members = facts.members();
+        if (known == null || known.clusterId() == 0) {
+            return resume("");
+        }
+        if (members != null && facts.clusterId() == known.clusterId()) {
+            if (ownMember(members, known.memberId()) != null) {
+                return resume("");
+            }
+            if (facts.missing() < PROOFS) {
+                // Two that were cut away by the operator's word, and come back together, would be a
+                // majority of what their data say: a second etcd of the same cluster.
+                return planOf(
+                        MembershipRule.MISSED,
+                        facts.missing() + " of " + PROOFS + " times",
+                        new BootstrapAction.Wait());
+            }
+            return planOf(
+                    MembershipRule.SETS_ASIDE,
+                    "the cluster has removed our member",
+                    new BootstrapAction.SetAside(
+                            "cluster "
+                                    + Long.toHexString(known.clusterId())
+                                    + " has answered "
+                                    + facts.missing()
+                                    + " times, by a majority of its members, without member "
+                                    + Long.toHexString(known.memberId()),
+                            known.clusterId()));
+        }
+        return elsewhere(known);
+    }
+
+    /// Only those we knew as members can say that our cluster is no longer theirs.
+    private EtcdBootstrapPlan elsewhere(KnownCluster known) {
+        TreeMap<Long, List<NodeId>> sayings = new TreeMap<>();
+        for (Handshake other : facts.met()) {
+            if (other.etcdClusterId() != 0
+                    && other.etcdClusterId() != known.clusterId()
+                    && isMemberOf(known, other.id())) {
+                sayings.computeIfAbsent(other.etcdClusterId(), _ -> new ArrayList<>())
+                        .add(other.id());
+            }
+        }
+        for (var saying : sayings.entrySet()) {
+            String words =
+                    saying.getValue()
+                            + " are in cluster "
+                            + Long.toHexString(saying.getKey())
+                            + ", our data are of "
+                            + Long.toHexString(known.clusterId());
+            return saying.getValue().size() > known.members().size() / 2
+                    ? planOf(
+                            MembershipRule.SETS_ASIDE,
+                            words,
+                            new BootstrapAction.SetAside(words, saying.getKey()))
+                    : planOf(MembershipRule.OTHER_CLUSTER, words, new BootstrapAction.Resume());
+        }
+        return resume("");
+    }
+
+    private static boolean isMemberOf(KnownCluster known, NodeId node) {
+        return known.members().stream().anyMatch(member -> member.name().equals(node.value()));
+    }
+
+    /// The member of this node that has run once, and whose data are no longer here.
+    public static @Nullable EtcdMember lostMember(EtcdBootstrapFacts facts) {
+        if (facts.disk() == DiskState.EMPTY && facts.members() != null) {
+            for (EtcdMember member : facts.members()) {
+                if (member.name().equals(facts.me().id().value())) {
+                    return member;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable EtcdMember ownMember(List<EtcdMember> members, long memberId) {
+        for (EtcdMember member : members) {
+            if (member.id() == memberId || member.name().equals(facts.me().id().value())) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    private EtcdBootstrapPlan resume(String words) {
+        return planOf(MembershipRule.GOES_ON, words, new BootstrapAction.Resume());
+    }
+
+    // --- There are none ---
+
+    private EtcdBootstrapPlan withoutData() {
+        List<EtcdMember> members = facts.members();
+        NodeAddress address = facts.address();
+        if (address == null) {
+            return planOf(
+                    MembershipRule.ADDRESS_UNKNOWN,
+                    "no listed place has answered as this node",
+                    new BootstrapAction.Wait());
+        }
+        if (members != null) {
+            return withoutMembership(members, address);
+        }
+        List<String> inCluster =
+                facts.met().stream()
+                        .filter(other -> other.etcdClusterId() != 0)
+                        .map(other -> other.name().value())
+                        .toList();
+        if (!inCluster.isEmpty()) {
+            return planOf(
+                    MembershipRule.AWAITS_PLACE,
+                    "etcd does not answer yet; " + inCluster + " have a cluster",
+                    new BootstrapAction.Wait());
+        }
+        if (facts.trace() != ClusterTrace.NONE) {
+            return planOf(
+                    MembershipRule.EARLIER_LIFE,
+                    facts.trace() == ClusterTrace.UNREADABLE
+                            ? "its record cannot be read"
+                            : "none of its nodes answers",
+                    new BootstrapAction.Wait());
+        }
+        return createCluster();
+    }
+
+    private EtcdBootstrapPlan withoutMembership(List<EtcdMember> members, NodeAddress address) {
+        if (!facts.me().wantsVote()) {
+            return planOf(MembershipRule.CLIENT, "", new BootstrapAction.None());
+        }
+        if (lostMember(facts) != null) {
+            return planOf(
+                    MembershipRule.AWAITS_PLACE,
+                    "our member's data are lost, and it has to be removed first",
+                    new BootstrapAction.Wait());
+        }
+        String url = EtcdUrls.peer(address, facts.settings().tls());
+        for (EtcdMember member : members) {
+            if (member.name().isEmpty() && member.peerUrls().contains(url)) {
+                return planOf(
+                        MembershipRule.JOINS,
+                        "as member " + Long.toHexString(member.id()),
+                        new BootstrapAction.Join(member.id(), members));
+            }
+        }
+        long voters = members.stream().filter(member -> !member.learner()).count();
+        return voters >= MembershipSettings.MAX_VOTERS
+                ? planOf(MembershipRule.CLIENT, voters + " others vote", new BootstrapAction.None())
+                : planOf(MembershipRule.AWAITS_PLACE, "", new BootstrapAction.Wait());
+    }
+
+    // --- Nobody has a cluster (rule D6) ---
+
+    private EtcdBootstrapPlan createCluster() {
+        NodeId self = facts.me().id();
+        if (facts.settings().founding() == Founding.ANOTHER_NODE) {
+            return planOf(
+                    MembershipRule.AWAITS_CLUSTER, unreachableNodes(), new BootstrapAction.Wait());
+        }
+        if (!facts.me().wantsVote()) {
+            return await("this node is to have no vote, and founds nothing");
+        }
+        if (facts.settings().founding() == Founding.THIS_NODE) {
+            return planOf(
+                    MembershipRule.FOUNDS,
+                    "it was set up to begin one",
+                    new BootstrapAction.CreateCluster());
+        }
+        for (Handshake other : facts.met()) {
+            if (!other.isNovel()) {
+                return await(other.name() + " has PostgreSQL data of an earlier life");
+            }
+        }
+        if (facts.me().systemIdentifier() != null && !isAlone()) {
+            return await(
+                    "this node has PostgreSQL data of an earlier life; to begin a cluster with them,"
+                            + " start it alone, as the only founder");
+        }
+        if (facts.listed() == 0) {
+            return await("no source of locations has listed a node that answers");
+        }
+        List<Handshake> founders = facts.met().stream().filter(Handshake::wantsVote).toList();
+        int present = founders.size() + 1;
+        if (present < facts.settings().founders()) {
+            return await(present + " of the " + facts.settings().founders() + " founders are here");
+        }
+        // A node without a vote could be seen by both halves of a network that is cut in two.
+        int voting = facts.listed() - hostsWithoutVote(founders);
+        if (present <= voting / 2) {
+            return await(present + " of " + voting + " listed nodes answer");
+        }
+        List<NodeId> sees = seen();
+        for (Handshake other : facts.met()) {
+            if (!other.sees().equals(sees) && other.wantsVote()) {
+                return await(other.name() + " sees other nodes than we do");
+            }
+        }
+        if (!facts.stable()) {
+            return await("the nodes have only just met");
+        }
+        NodeId lowest = self;
+        for (Handshake founder : founders) {
+            lowest = founder.id().compareTo(lowest) < 0 ? founder.id() : lowest;
+        }
+        NodeId chosen = facts.known() == null ? null : facts.known().founder();
+        if (chosen == null
+                || (lowest.compareTo(chosen) < 0 && hasGivenUp(chosen))
+                || isSupplanted(chosen)) {
+            return planOf(
+                    MembershipRule.CHOOSES_FOUNDER,
+                    lowest.toString(),
+                    new BootstrapAction.Choose(lowest));
+        }
+        if (!chosen.equals(self)) {
+            return planOf(
+                    MembershipRule.AWAITS_FOUNDER, chosen.toString(), new BootstrapAction.Wait());
+        }
+        for (Handshake other : founders) {
+            if (!self.equals(other.founder())) {
+                return await(other.name() + " has not agreed yet that this node founds it");
+            }
+        }
+        return planOf(
+                MembershipRule.FOUNDS,
+                "agreed by all " + present,
+                new BootstrapAction.CreateCluster());
+    }
+
+    private String unreachableNodes() {
+        return facts.met().isEmpty()
+                ? "no node answers; tamada.node.hosts has to name one that is in the cluster"
+                : facts.met().stream().map(other -> other.name().value()).toList()
+                        + " answer, and have none yet";
+    }
+
+    /// Places are listed by host, and a host may have nodes of both kinds.
+    private int hostsWithoutVote(List<Handshake> founders) {
+        Set<String> hosts = new TreeSet<>();
+        facts.met().forEach(other -> hosts.add(other.address().host()));
+        founders.forEach(founder -> hosts.remove(founder.address().host()));
+        NodeAddress own = facts.address();
+        if (own != null) {
+            hosts.remove(own.host());
+        }
+        return hosts.size();
+    }
+
+    /// We may give up ourselves for a lower id, as long as we have not begun.
+    private boolean hasGivenUp(NodeId chosen) {
+        if (chosen.equals(facts.me().id())) {
+            return true;
+        }
+        for (Handshake other : facts.met()) {
+            if (other.id().equals(chosen)) {
+                return other.founder() != null && other.founder().compareTo(chosen) < 0;
+            }
+        }
+        return false;
+    }
+
+    /// Its disk is gone before anybody has joined it: another identity answers in its place,
+    /// and all founders are here without a trace.
+    private boolean isSupplanted(NodeId chosen) {
+        KnownCluster known = facts.known();
+        if (known == null || facts.met().stream().anyMatch(other -> other.id().equals(chosen))) {
+            return false;
+        }
+        for (KnownCluster.KnownNode node : known.nodes()) {
+            if (node.id().equals(chosen) && !chosen.equals(facts.me().id())) {
+                return facts.met().stream()
+                        .anyMatch(other -> other.address().equals(node.address()));
+            }
+        }
+        return false;
+    }
+
+    private boolean isAlone() {
+        return facts.settings().founders() == 1 && facts.met().isEmpty();
+    }
+
+    private List<NodeId> seen() {
+        List<NodeId> all = new ArrayList<>(facts.met().stream().map(Handshake::id).toList());
+        all.add(facts.me().id());
+        all.sort(null);
+        return List.copyOf(all);
+    }
+
+    private static EtcdBootstrapPlan await(String words) {
+        return planOf(MembershipRule.AWAITS_NODES, words, new BootstrapAction.Wait());
+    }
+
+    private static EtcdBootstrapPlan planOf(
+            MembershipRule rule, String words, BootstrapAction way) {
+        return new EtcdBootstrapPlan(new MembershipStep(rule, words, List.of()), way);
+    }
+}

@@ -1,0 +1,240 @@
+package io.tamada.dcs;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ConfigChange;
+import io.tamada.core.cluster.ConfigChange.Author;
+import io.tamada.core.cluster.PauseNote;
+import io.tamada.core.port.ClusterStore.WriteResult;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.codec.ConfigHistory;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.EtcdKv.KeyValue;
+import io.tamada.dcs.kv.EtcdKv.RangeResult;
+import io.tamada.dcs.kv.EtcdKv.TxnResult;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.dcs.kv.Txn.Compare;
+import io.tamada.dcs.kv.Txn.Op;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the `config` key and its history in one step, so that neither is ever without the other.
+///
+/// The history is for people. Where it cannot be kept, the change is made all the same, and the
+/// leader notices it as one that came past this tool.
+final class ConfigWriter {
+
+    /// Somebody may write at the same time, once or twice.
+    private static final int MAX_ATTEMPTS = 4;
+
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
+
+    private final EtcdKv kv;
+    private final ClusterKeys keys;
+    private final LongSupplier nanoTime;
+
+    ConfigWriter(EtcdKv kv, ClusterKeys keys, LongSupplier nanoTime) {
+        this.kv = kv;
+        this.keys = keys;
+        this.nanoTime = nanoTime;
+    }
+
+    /// Both keys as they are.
+    ///
+    /// @param config null when there is none.
+    /// @param history null when there is none, or none that can be read.
+    private record StoredKeys(
+            @Nullable KeyValue config, @Nullable KeyValue stored, @Nullable ConfigHistory history) {
+
+        long configRevision() {
+            return config == null ? 0 : config.modRevision();
+        }
+
+        long historyRevision() {
+            return stored == null ? 0 : stored.modRevision();
+        }
+
+        String before() {
+            return config == null ? "{}" : config.value().text();
+        }
+
+        /// The known history, up to the configuration that is there now.
+        ConfigHistory caughtUp(Instant at) {
+            ConfigHistory known = history == null ? ConfigHistory.from(before()) : history;
+            return known.with(
+                    null,
+                    before(),
+                    new Author(
+                            ConfigChange.UNKNOWN,
+                            "past this tool, noticed later",
+                            at.toEpochMilli()));
+        }
+    }
+
+    /// @param seenRevision the key must still have; null for whatever it holds.
+    WriteResult write(String json, @Nullable Long seenRevision, Author author, Duration timeout) {
+        long end = nanoTime.getAsLong() + timeout.toNanos();
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredKeys seen = read(left(end));
+            if (seen == null) {
+                return new WriteResult.Unknown("etcd does not answer");
+            }
+            if (seenRevision != null && seen.configRevision() != seenRevision) {
+                return changed();
+            }
+            ConfigHistory next =
+                    seen.caughtUp(Instant.ofEpochMilli(author.atEpochMillis()))
+                            .with(seen.before(), json, author);
+            switch (both(seen, json, next, left(end))) {
+                case KvResult.Answered<TxnResult>(TxnResult answer) -> {
+                    if (answer.succeeded()) {
+                        return new WriteResult.Done();
+                    }
+                }
+                case KvResult.NotApplied<TxnResult>(_, String reason) -> {
+                    return new WriteResult.Unknown(reason);
+                }
+                case KvResult.Unknown<TxnResult>(String reason) -> {
+                    return new WriteResult.Unknown(reason);
+                }
+            }
+        }
+        return alone(json, seenRevision, left(end));
+    }
+
+    /// Ends a pause whose time is over, or takes away what is left of one.
+    WriteResult endPause(PauseNote note, long atEpochMillis, Duration timeout) {
+        long end = nanoTime.getAsLong() + timeout.toNanos();
+        StoredKeys seen = read(timeout);
+        if (seen == null) {
+            return new WriteResult.Unknown("etcd does not answer");
+        }
+        String json = ClusterConfigCodec.withoutPause(seen.before(), note);
+        ClusterConfig before = ClusterConfigCodec.decode(Bytes.utf8(seen.before()), _ -> {});
+        String what =
+                before != null && before.pause()
+                        ? "the end of the pause"
+                        : "what was left of a pause";
+        Author author = new Author(what, "by itself", atEpochMillis);
+        return json == null || seen.config() == null
+                ? changed()
+                : write(json, seen.configRevision(), author, left(end));
+    }
+
+    /// Notes what has been changed past this tool since the last change that is known; a history
+    /// begins here where there is none.
+    ///
+    /// @return null when the store does not answer, or somebody else has written meanwhile.
+    @Nullable ConfigHistory note(Instant at, Duration timeout) {
+        long end = nanoTime.getAsLong() + timeout.toNanos();
+        StoredKeys seen = read(left(end));
+        if (seen == null || seen.config() == null) {
+            return null;
+        }
+        ConfigHistory next =
+                seen.history() == null
+                        ? ConfigHistory.from(seen.before())
+                        : seen.history()
+                                .with(
+                                        null,
+                                        seen.before(),
+                                        new Author(
+                                                ConfigChange.UNKNOWN,
+                                                "past this tool",
+                                                at.toEpochMilli()));
+        if (next.equals(seen.history())) {
+            return next;
+        }
+        return kv.txn(
+                                        new Txn(
+                                                guards(seen),
+                                                List.of(
+                                                        new Op.Put(
+                                                                keys.configHistory,
+                                                                next.encode(),
+                                                                0)),
+                                                List.of()),
+                                        left(end))
+                                instanceof KvResult.Answered<TxnResult>(TxnResult answer)
+                        && answer.succeeded()
+                ? next
+                : null;
+    }
+
+    /// Null when the store does not answer.
+    @Nullable ConfigHistory history(Duration timeout) {
+        StoredKeys seen = read(timeout);
+        if (seen == null) {
+            return null;
+        }
+        return seen.history() == null ? ConfigHistory.from(seen.before()) : seen.history();
+    }
+
+    private @Nullable StoredKeys read(Duration timeout) {
+        long end = nanoTime.getAsLong() + timeout.toNanos();
+        List<KeyValue> config = key(keys.config, left(end));
+        List<KeyValue> history = config == null ? null : key(keys.configHistory, left(end));
+        if (config == null || history == null) {
+            return null;
+        }
+        KeyValue stored = history.isEmpty() ? null : history.getFirst();
+        return new StoredKeys(
+                config.isEmpty() ? null : config.getFirst(),
+                stored,
+                stored == null ? null : ConfigHistory.decode(stored.value()));
+    }
+
+    private @Nullable List<KeyValue> key(Bytes key, Duration timeout) {
+        return kv.range(new KeyRange.Key(key), timeout)
+                        instanceof KvResult.Answered<RangeResult>(RangeResult answer)
+                ? answer.kvs()
+                : null;
+    }
+
+    private List<Compare> guards(StoredKeys seen) {
+        return List.of(
+                new Compare.ModRevisionIs(keys.config, seen.configRevision()),
+                new Compare.ModRevisionIs(keys.configHistory, seen.historyRevision()));
+    }
+
+    private KvResult<TxnResult> both(
+            StoredKeys seen, String json, ConfigHistory next, Duration timeout) {
+        return kv.txn(
+                new Txn(
+                        guards(seen),
+                        List.of(
+                                new Op.Put(keys.config, Bytes.utf8(json), 0),
+                                new Op.Put(keys.configHistory, next.encode(), 0)),
+                        List.of()),
+                timeout);
+    }
+
+    private WriteResult alone(String json, @Nullable Long seenRevision, Duration timeout) {
+        List<Compare> guards =
+                seenRevision == null
+                        ? List.of()
+                        : List.of(new Compare.ModRevisionIs(keys.config, seenRevision));
+        Txn put = new Txn(guards, List.of(new Op.Put(keys.config, Bytes.utf8(json), 0)), List.of());
+        return switch (kv.txn(put, timeout)) {
+            case KvResult.Answered<TxnResult>(TxnResult answer) ->
+                    answer.succeeded() ? new WriteResult.Done() : changed();
+            case KvResult.NotApplied<TxnResult>(_, String reason) ->
+                    new WriteResult.Unknown(reason);
+            case KvResult.Unknown<TxnResult>(String reason) -> new WriteResult.Unknown(reason);
+        };
+    }
+
+    private static WriteResult changed() {
+        return new WriteResult.Refused("the key has changed since it was read");
+    }
+
+    private Duration left(long end) {
+        Duration left = Duration.ofNanos(end - nanoTime.getAsLong());
+        return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
+    }
+}

@@ -1,0 +1,172 @@
+package io.tamada.dcs.grpc;
+
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.MethodDescriptor;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv.Header;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvResult;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Calls over all endpoints.
+///
+/// A call goes to the endpoint that answered last. If that one is silent or refuses, the others
+/// are asked within the same timeout, as long as a second request can do no harm.
+final class EtcdCalls {
+
+    /// Of a key that need not be there.
+    private static final EtcdCall<RangeRequest, RangeResponse, Header> READING =
+            new EtcdCall<>(
+                    KVGrpc.getRangeMethod(),
+                    EtcdMessages.range(new KeyRange.Key(Bytes.utf8("tamada"))).toBuilder()
+                            .setKeysOnly(true)
+                            .build(),
+                    response -> EtcdMessages.header(response.getHeader()),
+                    header -> header,
+                    Repetition.HARMLESS);
+
+    private final Endpoints endpoints;
+    private final EtcdAuthToken credentials;
+
+    EtcdCalls(Endpoints endpoints, EtcdAuthToken credentials) {
+        this.endpoints = endpoints;
+        this.credentials = credentials;
+    }
+
+    /// Whether a request that may have been applied can be sent again.
+    enum Repetition {
+        HARMLESS,
+        FORBIDDEN
+    }
+
+    record EtcdCall<Q, R, A>(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, A> answer,
+            Function<A, Header> header,
+            Repetition repetition) {}
+
+    <Q, R, A> KvResult<A> call(EtcdCall<Q, R, A> call, Duration timeout) {
+        EndpointRetry tour = new EndpointRetry(endpoints, timeout);
+        for (Endpoint endpoint = tour.next(); endpoint != null; endpoint = tour.next()) {
+            KvResult<A> response = call(endpoint, call, tour, tour.timeout());
+            if (response != null) {
+                return response;
+            }
+        }
+        return tour.exhausted();
+    }
+
+    /// As {@link #call}, and only of an endpoint that has just answered a linearizable reading: it
+    /// is of our cluster, not behind, and alive, so that it may take all the time that is left.
+    /// etcd answers from memory who its members are, however old that is.
+    <Q, R, A> KvResult<A> callCurrent(EtcdCall<Q, R, A> call, Duration timeout) {
+        EndpointRetry tour = new EndpointRetry(endpoints, timeout);
+        for (Endpoint endpoint = tour.next(); endpoint != null; endpoint = tour.next()) {
+            KvResult<A> response =
+                    switch (call(endpoint, READING, tour, tour.timeout())) {
+                        case null -> null;
+                        case KvResult.Answered<Header> _ -> call(endpoint, call, tour, tour.left());
+                        case KvResult.NotApplied<Header>(var cause, String reason) ->
+                                new KvResult.NotApplied<>(cause, reason);
+                        case KvResult.Unknown<Header>(String reason) ->
+                                new KvResult.NotApplied<>(
+                                        KvResult.NotAppliedCause.UNREACHABLE, reason);
+                    };
+            if (response != null) {
+                return response;
+            }
+        }
+        return tour.exhausted();
+    }
+
+    /// The reply, or null when the next endpoint is to be asked.
+    private <Q, R, A> @Nullable KvResult<A> call(
+            Endpoint endpoint, EtcdCall<Q, R, A> call, EndpointRetry tour, Duration timeout) {
+        return switch (attempt(endpoint, call, timeout)) {
+            case CallAttempt.Answered<R>(R response) ->
+                    judged(endpoint, call, call.answer().apply(response), tour);
+            case CallAttempt.Failed<R> failed -> failed(endpoint, call, failed, tour, timeout);
+        };
+    }
+
+    /// One try at one endpoint. A token that etcd refuses is fetched anew, once.
+    private <Q, R, A> CallAttempt<R> attempt(
+            Endpoint endpoint, EtcdCall<Q, R, A> call, Duration timeout) {
+        CallAttempt<R> attempt = authenticated(endpoint, call, timeout);
+        if (attempt instanceof CallAttempt.Failed<R>(var failure, _, _)
+                && failure == CallAttempt.CallFailure.TOKEN_REFUSED) {
+            credentials.drop();
+            attempt = authenticated(endpoint, call, timeout);
+        }
+        return attempt;
+    }
+
+    private <Q, R, A> CallAttempt<R> authenticated(
+            Endpoint endpoint, EtcdCall<Q, R, A> call, Duration timeout) {
+        var refused = credentials.ensure(endpoint, timeout);
+        if (refused != null) {
+            return new CallAttempt.Failed<>(refused.failure(), refused.reach(), refused.reason());
+        }
+        return CallAttempt.call(
+                endpoint.channel(), call.method(), call.request(), credentials.headers(), timeout);
+    }
+
+    /// The reply, or null when the next endpoint is to be asked.
+    private <A> @Nullable KvResult<A> judged(
+            Endpoint endpoint, EtcdCall<?, ?, A> call, A answer, EndpointRetry tour) {
+        boolean repeatable = call.repetition() == Repetition.HARMLESS;
+        switch (endpoints.judge(endpoint, call.header().apply(answer))) {
+            case CURRENT -> {
+                endpoints.settleOn(endpoint);
+                return new KvResult.Answered<>(answer);
+            }
+            case STALE -> {
+                if (!repeatable) {
+                    return new KvResult.Answered<>(answer);
+                }
+                tour.failedAt(endpoint, "left behind in an older term");
+            }
+            case OTHER_CLUSTER -> {
+                if (!repeatable) {
+                    return new KvResult.Unknown<>(endpoint + " belongs to another cluster");
+                }
+                tour.failedAt(endpoint, "belongs to another cluster");
+            }
+        }
+        return null;
+    }
+
+    /// The reply, or null when the next endpoint is to be asked.
+    private <A> @Nullable KvResult<A> failed(
+            Endpoint endpoint,
+            EtcdCall<?, ?, A> call,
+            CallAttempt.Failed<?> failed,
+            EndpointRetry tour,
+            Duration waited) {
+        switch (failed.failure()) {
+            case TIMED_OUT -> endpoints.late(endpoint, waited, failed.reason());
+            case UNAVAILABLE, NO_LEADER, LEARNER -> endpoints.refusing(endpoint, failed.reason());
+            case LEASE_NOT_FOUND -> {
+                return new KvResult.NotApplied<>(
+                        KvResult.NotAppliedCause.LEASE_NOT_FOUND, failed.reason());
+            }
+            case TOKEN_REFUSED, REJECTED -> {
+                return new KvResult.NotApplied<>(
+                        KvResult.NotAppliedCause.REJECTED, failed.reason());
+            }
+        }
+        tour.failedAt(endpoint, failed.reason());
+        if (failed.reach() == CallAttempt.CallEffect.MAYBE_APPLIED) {
+            tour.maybeApplied();
+            if (call.repetition() == Repetition.FORBIDDEN) {
+                return tour.exhausted();
+            }
+        }
+        return null;
+    }
+}

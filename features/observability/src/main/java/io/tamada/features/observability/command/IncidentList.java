@@ -1,0 +1,52 @@
+package io.tamada.features.observability.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.platform.runtime.IsoTimestamp;
+import io.tamada.rest.api.ApiJson;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// What the members have noticed going wrong, from their journals, in the order of time.
+final class IncidentList {
+
+    private static final int SHOWN = 12;
+    private static final Duration LATELY = Duration.ofDays(7);
+
+    private final SortedSet<String> lines = new TreeSet<>();
+    private final String since;
+
+    IncidentList(Instant now) {
+        since = IsoTimestamp.utc(now.minus(LATELY));
+    }
+
+    /// @param journal the answer to `/events`; anything else tells nothing.
+    void add(String member, String journal) {
+        for (JsonNode event : ApiJson.parse(journal)) {
+            String time = event.path("time").asText();
+            if (event.has("cause") && time.compareTo(since) > 0) {
+                lines.add(
+                        ClusterEvents.plain(
+                                        "  %s  %s: %s"
+                                                .formatted(
+                                                        time, member, event.path("what").asText()))
+                                + "\n");
+            }
+        }
+    }
+
+    /// Empty when all was well.
+    String text() {
+        return lines.isEmpty()
+                ? ""
+                : lines.stream()
+                        .skip(Math.max(0, lines.size() - SHOWN))
+                        .collect(
+                                Collectors.joining(
+                                        "",
+                                        "\nWhat the members have noticed, the newest last:\n",
+                                        ""));
+    }
+}

@@ -1,0 +1,129 @@
+package io.tamada.postgres.config;
+
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What a data directory needs the parameters to be at least: a server does not start with less,
+/// while one that runs goes on with what it was started with.
+public record DataRequirements(List<Requirement> all) {
+
+    private static final String WAL_LEVEL = "wal_level";
+    private static final String SLOTS = "max_replication_slots";
+    private static final String PREPARED = "max_prepared_transactions";
+
+    /// The server clears such a slot away.
+    private static final String UNFINISHED = ".tmp";
+
+    /// Of a slot's `state`: four numbers, its name, and its database, which only a logical one has.
+    private static final int STATE_BYTES = 16 + 64 + 4;
+
+    /// @param why the thing that is there, for people.
+    public record Requirement(String parameter, String minimum, String why) {}
+
+    public static DataRequirements of(Path dataDirectory) throws IOException {
+        List<Requirement> all = new ArrayList<>();
+        TreeSet<String> slots = new TreeSet<>();
+        TreeSet<String> logical = new TreeSet<>();
+        for (Path slot : entries(dataDirectory.resolve("pg_replslot"))) {
+            String name = String.valueOf(slot.getFileName());
+            byte[] state = name.endsWith(UNFINISHED) ? null : start(slot.resolve("state"));
+            if (state != null) {
+                slots.add(name);
+                if (isLogical(state)) {
+                    logical.add(name);
+                }
+            }
+        }
+        if (!logical.isEmpty()) {
+            all.add(
+                    new Requirement(
+                            WAL_LEVEL,
+                            "logical",
+                            "the logical slot " + String.join(", ", logical)));
+        }
+        if (!slots.isEmpty()) {
+            all.add(
+                    new Requirement(
+                            SLOTS,
+                            Integer.toString(slots.size()),
+                            "the slots " + String.join(", ", slots)));
+        }
+        int prepared = entries(dataDirectory.resolve("pg_twophase")).size();
+        if (prepared > 0) {
+            all.add(
+                    new Requirement(
+                            PREPARED,
+                            Integer.toString(prepared),
+                            prepared
+                                    + (prepared == 1
+                                            ? " prepared transaction"
+                                            : " prepared transactions")));
+        }
+        return new DataRequirements(List.copyOf(all));
+    }
+
+    /// What the data need and would not get from this configuration, a sentence for each parameter.
+    public static List<String> unmet(InstanceSettings settings, PostgresSection wanted)
+            throws IOException {
+        return of(settings.dataDirectory())
+                .lackingIn(ServerParameters.of(settings, wanted, Map.of()).controlled())
+                .stream()
+                .map(
+                        need ->
+                                "postgresql.parameters.%s: no server would start with less than %s while it has %s"
+                                        .formatted(need.parameter(), need.minimum(), need.why()))
+                .toList();
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+
+    /// Null where there is none: slots come and go while a server runs.
+    private static byte @Nullable [] start(Path state) throws IOException {
+        try (InputStream in = Files.newInputStream(state)) {
+            return in.readNBytes(STATE_BYTES);
+        } catch (NoSuchFileException | NotDirectoryException gone) {
+            return null;
+        }
+    }
+
+    private static boolean isLogical(byte[] state) {
+        boolean hasDatabase = false;
+        for (int i = STATE_BYTES - 4; i < state.length; i++) {
+            hasDatabase |= state[i] != 0;
+        }
+        return hasDatabase;
+    }
+
+    /// Those that these values do not meet.
+    public List<Requirement> lackingIn(Map<String, String> controlled) {
+        return all.stream()
+                .filter(need -> isLess(need, controlled.getOrDefault(need.parameter(), "")))
+                .toList();
+    }
+
+    private static boolean isLess(Requirement need, String value) {
+        return need.parameter().equals(WAL_LEVEL)
+                ? !value.equals(need.minimum())
+                : value.matches("[0-9]{1,9}")
+                        && Integer.parseInt(value) < Integer.parseInt(need.minimum());
+    }
+}

@@ -1,0 +1,410 @@
+package io.tamada.postgres.copy;
+
+import io.tamada.core.member.MemberName;
+import io.tamada.core.postgres.ControlData;
+import io.tamada.core.postgres.ControlState;
+import io.tamada.core.postgres.DataDirectory;
+import io.tamada.core.postgres.RecoveryProgress;
+import io.tamada.core.postgres.Upstream;
+import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.Tool;
+import io.tamada.postgres.config.ConnInfo;
+import io.tamada.postgres.config.LiveConfiguration.ServerRole;
+import io.tamada.postgres.config.RewindPrivileges;
+import io.tamada.postgres.files.ConfiguredSettings;
+import io.tamada.postgres.files.ControlFile;
+import io.tamada.postgres.files.DirectoryWatch.Freshness;
+import io.tamada.postgres.files.StateDirectory;
+import io.tamada.postgres.files.StateDirectory.Mark;
+import io.tamada.postgres.operation.ArchiveBacklog;
+import io.tamada.postgres.operation.MembershipMarker;
+import io.tamada.postgres.operation.RunningLeftovers;
+import io.tamada.postgres.operation.RunningTask;
+import io.tamada.postgres.operation.TaskResult;
+import io.tamada.postgres.server.InstanceParts;
+import io.tamada.postgres.server.OrphanedProcesses;
+import io.tamada.postgres.server.RemoteTimelineQuery;
+import io.tamada.postgres.server.SessionSettings;
+import io.tamada.postgres.server.Sessions;
+import io.tamada.postgres.server.Sessions.SessionKind;
+import io.tamada.postgres.server.StaleLock;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes a former primary back to where the leader's history left its own, by pg_rewind.
+public final class PgRewind {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PgRewind.class);
+
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofHours(12);
+
+    /// The source makes its first checkpoint by itself; we only ask for it.
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final long CHECKPOINT_ROUND_MILLIS = 200;
+
+    /// pg_rewind prints this line when it begins to change the target.
+    private static final String CHANGES_BEGIN = "rewinding from last common checkpoint";
+
+    /// What pg_rewind prints, and then ends well, when the target's line leads to the source's.
+    private static final String NOTHING_TO_DO = "no rewind required";
+
+    private static final int FIRST_WITH_CONFIG_FILE_OPTION = 15;
+
+    private final InstanceParts instance;
+    private final MemberName source;
+    private final Upstream upstream;
+
+    /// Where the source's role may read its files.
+    private String database = LocalAccess.DEFAULT_DATABASE;
+
+    public PgRewind(InstanceParts instance, MemberName source, Upstream upstream) {
+        this.instance = instance;
+        this.source = source;
+        this.upstream = upstream;
+    }
+
+    public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
+        if (!instance.monitor().isDown()) {
+            return new TaskResult.Failed("the server is running: stop it first");
+        }
+        RunningLeftovers.end(instance.settings());
+        // The single-user server of a pg_rewind that was killed may be there still.
+        OrphanedProcesses.end(instance.processes(), operation::isCancelled);
+        StaleLock.forget(instance.settings().dataDirectory());
+        StateDirectory state = instance.state();
+        DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
+        boolean continued = state.marked() == Mark.REWIND;
+        if (!continued && !(directory instanceof DataDirectory.Ready)) {
+            return new TaskResult.Failed("there is no instance to rewind: " + directory);
+        }
+        Timeline timeline;
+        switch (checkSource(operation)) {
+            case RewindSource.Fit fit -> timeline = fit.timeline();
+            case RewindSource.Unfit unfit -> {
+                return operation.isCancelled()
+                        ? TaskResult.CANCELLED
+                        : new TaskResult.Failed(unfit.reason());
+            }
+        }
+        if (!continued
+                && directory instanceof DataDirectory.Ready data
+                && (isStandbyOn(timeline, data) || hasNothingOfItsOwn(operation, data, timeline))) {
+            LOG.info("Nothing is to be rewound: all that was written here {} has, too", source);
+            return follows();
+        }
+        Path standby = instance.settings().dataDirectory().resolve("standby.signal");
+        boolean halfRewound = continued && hasChangedFiles(state);
+        if (halfRewound && hasWrittenAll()) {
+            return flushed(operation, timeline);
+        }
+        instance.configuration().follow(upstream);
+        // pg_rewind recovers a crashed target in single-user mode first, which needs our files and
+        // does not know standby mode.
+        instance.configuration().write(ServerRole.PRIMARY);
+        if (!continued) {
+            new ArchiveBacklog(instance, "archive").archive(operation);
+        }
+        state.markRewind(timeline, halfRewound);
+        state.noFollower();
+        boolean wasStandby = DurableFiles.remove(standby);
+        operation.progress("rewinding against " + source);
+        Map<String, String> environment = CleanEnvironment.forTool();
+        environment.putAll(
+                StaleLock.pretendAncestor(
+                        instance.settings().dataDirectory(), instance.processes()));
+        environment.put("PGOPTIONS", SessionSettings.of(instance.directory().serverMajor()));
+        Path stand = temporaryConfiguration();
+        Tool rewind =
+                Tool.start(
+                        command(),
+                        environment,
+                        instance.settings().dataDirectory(),
+                        state.toolLog("pg_rewind"));
+        Tool.ToolResult result = operation.finish(rewind, LIMIT);
+        if (stand != null) {
+            DurableFiles.remove(stand);
+        }
+        if (!result.succeeded()) {
+            if (!continued && !rewind.outputText().contains(CHANGES_BEGIN)) {
+                if (wasStandby) {
+                    DurableFiles.replace(standby, "");
+                }
+                state.unmark(Mark.REWIND);
+            }
+            return operation.isCancelled()
+                    ? TaskResult.CANCELLED
+                    : new TaskResult.Failed("pg_rewind has failed: " + result.lastLines());
+        }
+        if (halfRewound && rewind.outputText().contains(NOTHING_TO_DO)) {
+            return new TaskResult.Failed(
+                    "an earlier pg_rewind to another timeline has changed files here and did not"
+                            + " end; against "
+                            + source
+                            + " pg_rewind finds nothing to do, so they would stay mixed: the"
+                            + " directory needs a new copy");
+        }
+        return done();
+    }
+
+    /// Before PostgreSQL 15 pg_rewind cannot be told where the configuration is, and looks among
+    /// the data, as for the recovery of a server that has crashed.
+    ///
+    /// @return the file that was made for it; null when none is needed.
+    private @Nullable Path temporaryConfiguration() throws IOException, InterruptedException {
+        InstanceSettings settings = instance.settings();
+        Path file = settings.dataDirectory().resolve("postgresql.conf");
+        if (settings.configDirectory() == null
+                || instance.directory().serverMajor() >= FIRST_WITH_CONFIG_FILE_OPTION
+                || Files.exists(file)) {
+            return null;
+        }
+        String main = instance.configuration().files().main().toString().replace("'", "''");
+        DurableFiles.replace(file, "include '" + main + "'\n");
+        return file;
+    }
+
+    private TaskResult done() throws IOException {
+        TaskResult result = follows();
+        haveSomethingWritten();
+        return result;
+    }
+
+    private TaskResult follows() throws IOException {
+        DurableFiles.replace(instance.settings().dataDirectory().resolve("standby.signal"), "");
+        instance.state().follower();
+        instance.state().unmark(Mark.REWIND);
+        MembershipMarker.remember(instance);
+        return TaskResult.DONE;
+    }
+
+    /// pg_rewind does nothing for a standby on its source's timeline. One that has crashed it would
+    /// recover first, which leaves a checkpoint of its own in the middle of the source's line.
+    private static boolean isStandbyOn(Timeline timeline, DataDirectory.Ready data) {
+        ControlData control = data.control();
+        return data.standbySignal()
+                && !control.wasPrimary()
+                && timeline.equals(
+                        Objects.requireNonNullElse(
+                                control.minRecoveryTimeline(), control.timeline()));
+    }
+
+    /// Runs the recovery of a primary that has crashed, or was set back to a snapshot. pg_rewind
+    /// would recover it first. That ends with a checkpoint, which is not on the source's line, and
+    /// which pg_rewind overlooks where it lies before the point at which the source took over.
+    private boolean hasNothingOfItsOwn(
+            RunningTask operation, DataDirectory.Ready data, Timeline timeline)
+            throws IOException, InterruptedException {
+        if (!data.wasPrimaryHere() || data.control().state() == ControlState.SHUT_DOWN) {
+            return false;
+        }
+        RecoveryProgress.RemotePrimary there = new RemoteTimelineQuery(instance).at(upstream);
+        Lsn left = there.history().switchPointOf(data.control().timeline());
+        return timeline.equals(there.timeline())
+                && left != null
+                && !there.history().isSkipped(data.control().timeline())
+                && new WalPastFork(instance).reach(operation, data.control(), left)
+                        == WalPastFork.WalExtent.WITHIN;
+    }
+
+    /// Whether a rewind that did not end has written all that it had to: the control file comes
+    /// last, and from then on says that WAL has to be replayed. Another pg_rewind would replay what
+    /// is here, which is less than that, and take the directory for whole.
+    private boolean hasWrittenAll() throws IOException, InterruptedException {
+        return new ControlFile(instance.settings()).read()
+                        instanceof ControlFile.Parsed(ControlData control, _, _)
+                && control.state() == ControlState.IN_ARCHIVE_RECOVERY;
+    }
+
+    /// What was left to do is the flush to disk.
+    private TaskResult flushed(RunningTask operation, Timeline timeline)
+            throws IOException, InterruptedException {
+        if (!instance.state().isRewindTo(timeline) || !instance.state().isRewindOfThisBoot()) {
+            return new TaskResult.Failed(
+                    "an earlier pg_rewind was broken off at its end, and since then the machine has"
+                            + " been started anew or the timeline has changed: the directory needs"
+                            + " a new copy");
+        }
+        operation.progress("flushing what an earlier pg_rewind has written");
+        Tool.ToolResult flushed = operation.finish(flush(), LIMIT);
+        if (!flushed.succeeded()) {
+            return operation.isCancelled()
+                    ? TaskResult.CANCELLED
+                    : new TaskResult.Failed("initdb --sync-only: " + flushed.lastLines());
+        }
+        return done();
+    }
+
+    /// pg_rewind has noted the source's insert position as the one from which the copy is whole.
+    /// When the source is idle and has just begun a new segment, that lies behind a page header
+    /// that is not written until the next record is; the standby would not answer until then.
+    private void haveSomethingWritten() {
+        DatabaseRole role = instance.settings().roles().forRewind();
+        try (Connection connection =
+                        instance.sessions()
+                                .remote(upstream, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT);
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET synchronous_commit TO local");
+            statement.execute("SELECT pg_catalog.pg_logical_emit_message(true, 'tamada', '')");
+        } catch (SQLException failure) {
+            LOG.info("{}", Sessions.explain(failure, role, "rewind", upstream));
+        }
+    }
+
+    private Tool flush() throws IOException {
+        InstanceSettings settings = instance.settings();
+        return Tool.start(
+                List.of(
+                        settings.binary("initdb").toString(),
+                        "--sync-only",
+                        "--pgdata=" + settings.dataDirectory()),
+                CleanEnvironment.forTool(),
+                settings.dataDirectory(),
+                instance.state().toolLog("initdb"));
+    }
+
+    /// Whether a rewind that did not end got as far as changing files. pg_rewind writes the control
+    /// file last, so a later run sees the directory as it was before, and against another source
+    /// it may take it for whole. Against the same timeline it takes it for whole only when the
+    /// control file was written too.
+    private static boolean hasChangedFiles(StateDirectory state) throws IOException {
+        String printed = DurableFiles.readOrNull(state.toolLog("pg_rewind"));
+        return state.isMarkedChanged() || (printed != null && printed.contains(CHANGES_BEGIN));
+    }
+
+    private List<String> command() throws IOException, InterruptedException {
+        InstanceSettings settings = instance.settings();
+        Path passfile = instance.passfile();
+        List<String> command = new ArrayList<>();
+        command.add(settings.binary("pg_rewind").toString());
+        command.add("--target-pgdata=" + settings.dataDirectory());
+        command.add(
+                "--source-server="
+                        + ConnInfo.forTool(
+                                upstream,
+                                instance.forTools(settings.roles().forRewind()),
+                                passfile,
+                                database));
+        command.add("--progress");
+        int major = instance.directory().serverMajor();
+        if (settings.configDirectory() != null && major >= FIRST_WITH_CONFIG_FILE_OPTION) {
+            command.add("--config-file=" + instance.configuration().files().main());
+        }
+        // pg_rewind refuses the option where the files that it reads say nothing.
+        String restore =
+                new ConfiguredSettings(settings, instance.state(), "backup-settings")
+                        .of("restore_command");
+        if (!restore.isBlank()) {
+            command.add("--restore-target-wal");
+        }
+        return command;
+    }
+
+    private sealed interface RewindSource {
+        record Fit(Timeline timeline) implements RewindSource {}
+
+        record Unfit(String reason) implements RewindSource {}
+    }
+
+    /// pg_rewind reads the source's control file, which names the new timeline only after the
+    /// first checkpoint on it.
+    private RewindSource checkSource(RunningTask operation) throws InterruptedException {
+        DatabaseRole role = instance.settings().roles().forRewind();
+        String key = instance.settings().roles().rewind() == null ? "superuser" : "rewind";
+        operation.progress("asking " + source + " for a checkpoint");
+        try (Connection connection =
+                instance.sessions()
+                        .remote(upstream, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT)) {
+            database = connection.getCatalog();
+            String lacking = RewindPrivileges.lacking(connection, role, key);
+            if (lacking != null) {
+                return new RewindSource.Unfit(lacking);
+            }
+            long end = System.nanoTime() + CHECKPOINT_TIMEOUT.toNanos();
+            boolean asked = false;
+            while (System.nanoTime() - end < 0 && !operation.isCancelled()) {
+                Timelines timelines = readTimelines(connection);
+                if (timelines.current() == 0) {
+                    return new RewindSource.Unfit(
+                            source + " (" + upstream + ") is a standby, not the leader");
+                }
+                if (timelines.current() == timelines.checkpoint()) {
+                    return new RewindSource.Fit(new Timeline(timelines.current()));
+                }
+                if (!asked) {
+                    asked = true;
+                    requestCheckpoint();
+                }
+                TimeUnit.MILLISECONDS.sleep(CHECKPOINT_ROUND_MILLIS);
+            }
+            return new RewindSource.Unfit(
+                    source
+                            + " ("
+                            + upstream
+                            + ") has made no checkpoint on its timeline within "
+                            + CHECKPOINT_TIMEOUT.toSeconds()
+                            + " s");
+        } catch (SQLException failure) {
+            return new RewindSource.Unfit(Sessions.explain(failure, role, key, upstream));
+        }
+    }
+
+    /// @param current the one that is written now; 0 on a standby.
+    /// @param checkpoint the one of the latest checkpoint.
+    private record Timelines(int current, int checkpoint) {}
+
+    private static Timelines readTimelines(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row =
+                        statement.executeQuery(
+                                "SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN NULL ELSE"
+                                        + " pg_catalog.substr(pg_catalog.pg_walfile_name("
+                                        + "pg_catalog.pg_current_wal_lsn()), 1, 8) END,"
+                                        + " (SELECT timeline_id FROM"
+                                        + " pg_catalog.pg_control_checkpoint())")) {
+            row.next();
+            String current = row.getString(1);
+            return new Timelines(
+                    current == null ? 0 : Integer.parseInt(current, 16), row.getInt(2));
+        }
+    }
+
+    /// Asks as the superuser; where that fails, the leader's own checkpoint is waited for.
+    private void requestCheckpoint() {
+        DatabaseRole superuser = instance.settings().roles().superuser();
+        try (Connection connection =
+                        instance.sessions()
+                                .remote(
+                                        upstream,
+                                        superuser,
+                                        SessionKind.ORDINARY,
+                                        CHECKPOINT_TIMEOUT);
+                Statement statement = connection.createStatement()) {
+            statement.execute("CHECKPOINT");
+        } catch (SQLException refused) {
+            org.slf4j.LoggerFactory.getLogger(PgRewind.class)
+                    .info("{}", Sessions.explain(refused, superuser, "superuser", upstream));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.tamada.postgres.server;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.process.Tool;
+import io.tamada.postgres.files.StateDirectory;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/// What an operator looks at first on a server: its last lines, and its longest and heaviest
+/// queries.
+public record ServerInspection(InstanceParts instance) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final String LONGEST =
+            """
+            SELECT coalesce(json_agg(q), '[]') FROM (
+              SELECT pid, usename AS user, datname AS database, state, left(query, 500) AS query,
+                     round(extract(epoch FROM clock_timestamp() - xact_start) * 1000) AS ms
+              FROM pg_catalog.pg_stat_activity
+              WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
+              ORDER BY xact_start LIMIT 10) AS q""";
+
+    private static final String SCHEMA =
+            "SELECT extnamespace::regnamespace FROM pg_catalog.pg_extension WHERE extname = 'pg_stat_statements'";
+
+    /// `heaviest` is there with `pg_stat_statements`; `error` says why something else is not.
+    public ObjectNode read() {
+        ObjectMapper json = new ObjectMapper();
+        ObjectNode all = json.createObjectNode();
+        ArrayNode lines = all.putArray("server_log");
+        lastLines(instance.settings().dataDirectory()).forEach(lines::add);
+        try (Connection session =
+                instance.sessions()
+                        .local(
+                                instance.settings().roles().superuser(),
+                                Sessions.SessionKind.ORDINARY,
+                                TIMEOUT)) {
+            all.set(
+                    "longest",
+                    json.readTree(Objects.requireNonNull(Sessions.one(session, LONGEST))));
+            String schema = Sessions.one(session, SCHEMA);
+            if (schema != null) {
+                all.set(
+                        "heaviest",
+                        json.readTree(
+                                Objects.requireNonNull(Sessions.one(session, heaviest(schema)))));
+            }
+        } catch (SQLException | JsonProcessingException failure) {
+            all.put("error", String.valueOf(failure.getMessage()));
+        }
+        return all;
+    }
+
+    /// Of the logging collector's file where there is one, else of what the server prints.
+    public static List<String> lastLines(Path data) {
+        try {
+            String collected = DurableFiles.readOrNull(data.resolve("current_logfiles"));
+            Path file =
+                    collected == null || collected.isBlank()
+                            ? new StateDirectory(InstanceSettings.stateDirectoryOf(data))
+                                    .serverLog()
+                            : data.resolve(
+                                    collected
+                                            .lines()
+                                            .toList()
+                                            .getFirst()
+                                            .replaceFirst("^\\S+ ", ""));
+            List<String> lines = Tool.lines(file, 0);
+            // The first one may be cut off.
+            return lines.subList(1, lines.size());
+        } catch (IOException failure) {
+            return List.of(FileFailure.text(failure));
+        }
+    }
+
+    private static String heaviest(String schema) {
+        return """
+            SELECT coalesce(json_agg(q), '[]') FROM (
+              SELECT calls, round(total_exec_time) AS ms, left(query, 500) AS query
+              FROM %s.pg_stat_statements ORDER BY total_exec_time DESC LIMIT 10) AS q"""
+                .formatted(schema);
+    }
+}

@@ -1,0 +1,57 @@
+package io.tamada.postgres.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.core.cluster.ClusterConfig.PostgresSection;
+import io.tamada.postgres.LocalParameters;
+import io.tamada.postgres.TestInstance;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DataRequirementsTest {
+
+    /// Where a slot's state has its database.
+    private static final int DATABASE = 80;
+
+    @TempDir Path root;
+
+    @Test
+    void whatIsInTheDataKeepsParametersUpAndIsNamed() throws Exception {
+        InstanceSettings settings = TestInstance.settings(root, "n", 5432);
+        Path data = settings.dataDirectory();
+        for (int i = 1; i <= 5; i++) {
+            Path slot = Files.createDirectories(data.resolve("pg_replslot/s" + i));
+            Files.write(
+                    slot.resolve("state"),
+                    ByteBuffer.allocate(200).putInt(DATABASE, i == 5 ? 7 : 0).array());
+        }
+        Files.createDirectories(data.resolve("pg_replslot/s6.tmp"));
+        Files.createDirectories(data.resolve("pg_twophase"));
+        Files.createFile(data.resolve("pg_twophase/0000000A"));
+        PostgresSection wanted =
+                PostgresSection.DEFAULTS.withParameters(
+                        new TreeMap<>(Map.of("max_replication_slots", "4")));
+
+        assertThat(LocalParameters.tooLittle(settings, wanted))
+                .containsExactly(
+                        "postgresql.parameters.wal_level: no server would start with less than"
+                                + " logical while it has the logical slot s5",
+                        "postgresql.parameters.max_replication_slots: no server would start with"
+                                + " less than 5 while it has the slots s1, s2, s3, s4, s5",
+                        "postgresql.parameters.max_prepared_transactions: no server would start"
+                                + " with less than 1 while it has 1 prepared transaction");
+        assertThat(
+                        ServerParameters.of(settings, wanted, Map.of())
+                                .with(DataRequirements.of(data))
+                                .controlled())
+                .containsEntry("wal_level", "logical")
+                .containsEntry("max_replication_slots", "5")
+                .containsEntry("max_prepared_transactions", "1");
+    }
+}

@@ -1,0 +1,55 @@
+package io.tamada.rest.control;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.loop.SnapshotHolder;
+import io.tamada.core.member.Member;
+import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.api.Caller;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// What the dashboard asks of the agent that serves it, for somebody who is let in. A browser may
+/// reach no other member.
+///
+/// @param inspection this member's logs and queries, as JSON.
+public record DashboardRequests(
+        SnapshotHolder snapshots, WebRequests members, Supplier<String> inspection) {
+
+    private static final Map<String, Duration> FORWARDED =
+            Map.of(
+                    "/restart",
+                    Duration.ofMinutes(10),
+                    "/reload",
+                    Duration.ofSeconds(10),
+                    "/reinitialize",
+                    Duration.ofSeconds(30),
+                    "/ui/inspect",
+                    Duration.ofSeconds(15));
+
+    CommandResponse forward(Caller caller, ObjectNode body) {
+        String path = body.path("path").asText();
+        Duration timeout = FORWARDED.get(path);
+        if (timeout == null) {
+            return CommandResponse.ofMessage(
+                    400, "path: expected one of " + new TreeSet<>(FORWARDED.keySet()));
+        }
+        Snapshot now = snapshots.latest();
+        Member member =
+                now == null || now.view() == null
+                        ? null
+                        : now.view().member(body.path("member").asText());
+        if (member == null) {
+            return CommandResponse.ofMessage(404, "there is no such member");
+        }
+        return switch (members.post(
+                member.apiUrl(), path, caller.authorization(), caller.actor(), timeout)) {
+            case WebRequests.WebResult.Responded(int status, String text) ->
+                    CommandResponse.ofMessage(status, text);
+            case WebRequests.WebResult.NoResponse(String reason) ->
+                    CommandResponse.ofMessage(502, "the member does not answer: " + reason);
+        };
+    }
+}

@@ -1,0 +1,110 @@
+package io.tamada.rest.control;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.cluster.BooleanSetting;
+import io.tamada.rest.api.ApiJson;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The JSON object that a command carries.
+public final class JsonBody {
+
+    /// Decimals stay as they were written, so that a configuration reads back as it was sent.
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                    .build();
+
+    private JsonBody() {}
+
+    /// What a client has sent.
+    sealed interface ParseResult {
+
+        record Parsed(ObjectNode object) implements ParseResult {}
+
+        record Unusable(String why) implements ParseResult {}
+    }
+
+    static ParseResult sent(String text) {
+        try {
+            if (ApiJson.MAPPER.readTree(text) instanceof ObjectNode object) {
+                return new ParseResult.Parsed(object);
+            }
+        } catch (StreamConstraintsException beyond) {
+            return new ParseResult.Unusable(
+                    "the body is nested more than %d levels deep, or has a name of more than %d characters or a number of more than %d"
+                            .formatted(
+                                    ApiJson.MAX_DEPTH,
+                                    StreamReadConstraints.DEFAULT_MAX_NAME_LEN,
+                                    StreamReadConstraints.DEFAULT_MAX_NUM_LEN));
+        } catch (JsonProcessingException | IllegalArgumentException notJson) {
+            // Told below, without the parser's words, which quote the body.
+        }
+        return new ParseResult.Unusable("the body is no JSON object");
+    }
+
+    public static ObjectNode empty() {
+        return JSON.createObjectNode();
+    }
+
+    /// Null when the text is no JSON object.
+    public static @Nullable ObjectNode parse(String text) {
+        try {
+            return JSON.readTree(text) instanceof ObjectNode object ? object : null;
+        } catch (JsonProcessingException | IllegalArgumentException notJson) {
+            return null;
+        }
+    }
+
+    public static String write(JsonNode node) {
+        try {
+            return JSON.writeValueAsString(node);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("a JSON tree always has a text", impossible);
+        }
+    }
+
+    /// The field as text; null when it is absent, null, empty, or no scalar.
+    static @Nullable String text(ObjectNode body, String field) {
+        JsonNode node = body.get(field);
+        if (node == null || node.isNull() || node.isContainerNode() || node.asText().isEmpty()) {
+            return null;
+        }
+        return node.asText();
+    }
+
+    /// The first field that is a list or an object; null when there is none.
+    static @Nullable String nestedField(ObjectNode body) {
+        for (Map.Entry<String, JsonNode> field : body.properties()) {
+            if (field.getValue().isContainerNode()) {
+                return field.getKey();
+            }
+        }
+        return null;
+    }
+
+    /// Whether the field is there and true; one that is neither true nor false is refused before.
+    static boolean booleanValue(ObjectNode body, String field) {
+        JsonNode node = body.get(field);
+        return node != null && Boolean.TRUE.equals(booleanValue(node));
+    }
+
+    /// The truth value that Patroni reads in a scalar; null when it reads none.
+    static @Nullable Boolean booleanValue(JsonNode node) {
+        return BooleanSetting.of(node.asText(""));
+    }
+
+    /// For a field that has to say true or false.
+    static String notBoolean(String field, JsonNode found) {
+        return "%s is %s, expected true or false".formatted(field, write(found));
+    }
+}

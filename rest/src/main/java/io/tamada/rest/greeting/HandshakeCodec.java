@@ -1,0 +1,69 @@
+package io.tamada.rest.greeting;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.membership.Handshake;
+import io.tamada.core.membership.NodeAddress;
+import io.tamada.core.membership.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A greeting as JSON. Unknown fields are passed over, so that a newer node can say more.
+final class HandshakeCodec {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private HandshakeCodec() {}
+
+    static String of(Handshake handshake) {
+        ObjectNode text = JSON.createObjectNode();
+        text.put("id", handshake.id().value());
+        text.put("name", handshake.name().value());
+        NodeAddress address = handshake.address();
+        text.putObject("address")
+                .put("host", address.host())
+                .put("api", address.apiPort())
+                .put("postgres", address.postgresPort())
+                .put("etcd_client", address.etcdClientPort())
+                .put("etcd_peer", address.etcdPeerPort());
+        text.put("etcd_cluster", handshake.etcdClusterId());
+        text.put("system", handshake.systemIdentifier());
+        ArrayNode sees = text.putArray("sees");
+        handshake.sees().forEach(node -> sees.add(node.value()));
+        NodeId founder = handshake.founder();
+        text.put("founder", founder == null ? null : founder.value());
+        text.put("votes", handshake.wantsVote());
+        return text.toString();
+    }
+
+    /// @throws IOException when it is none.
+    static Handshake read(String text) throws IOException {
+        try {
+            JsonNode root = JSON.readTree(text);
+            JsonNode address = root.path("address");
+            List<NodeId> sees = new ArrayList<>();
+            root.path("sees").forEach(node -> sees.add(new NodeId(node.asText())));
+            return new Handshake(
+                    new NodeId(root.path("id").asText()),
+                    new MemberName(root.path("name").asText()),
+                    new NodeAddress(
+                            address.path("host").asText(),
+                            address.path("api").asInt(),
+                            address.path("postgres").asInt(),
+                            address.path("etcd_client").asInt(),
+                            address.path("etcd_peer").asInt()),
+                    root.path("etcd_cluster").asLong(),
+                    root.hasNonNull("system") ? root.path("system").asText() : null,
+                    sees,
+                    root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null,
+                    root.path("votes").asBoolean(true));
+        } catch (JsonProcessingException | IllegalArgumentException other) {
+            throw new IOException("its greeting cannot be understood", other);
+        }
+    }
+}
