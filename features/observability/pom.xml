@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-command</artifactId>
       <version>${project.version}</version>
