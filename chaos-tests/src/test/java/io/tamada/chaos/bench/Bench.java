@@ -2,6 +2,7 @@ package io.tamada.chaos.bench;
 
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.ClusterPlan;
+import io.tamada.chaos.cluster.Launched;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,30 +13,34 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `./tamada bench [--rounds N] [--times TTL,LOOP_WAIT,RETRY_TIMEOUT] [--only tamada|patroni]`:
-/// measures both programs on this machine, in turn, with the same configuration, and prints a
-/// table of medians.
+/// Measures Tamada and a second program on this machine, in turn and with the same configuration,
+/// and prints a table of medians. The second program is Patroni, or another build of Tamada.
 public final class Bench {
 
     private static final String USAGE =
             "usage: bench [--rounds N] [--times TTL,LOOP_WAIT,RETRY_TIMEOUT]"
                     + " [--only tamada|patroni]\n"
+ + "             [--baseline LAUNCHER] [--idle yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
-    private record Options(int rounds, int ttl, int loopWait, int retryTimeout, String only) {
+    private record Options(int rounds, int ttl, int loopWait, int retryTimeout, String only, String baseline, boolean idle) {
 
         static Options parse(String[] arguments) {
             int rounds = 2;
             // Patroni's own defaults.
             String[] times = {"30", "10", "10"};
             String only = "";
+ String baseline = "";
+ boolean idle = true;
             for (int at = 0; at + 1 < arguments.length; at += 2) {
                 String value = arguments[at + 1];
                 switch (arguments[at]) {
                     case "--rounds" -> rounds = Integer.parseInt(value);
                     case "--times" -> times = value.split(",", -1);
                     case "--only" -> only = value;
+ case "--baseline" -> baseline = value;
+ case "--idle" -> idle = !value.equals("no");
                     case String other ->
                             throw new IllegalArgumentException("unknown option " + other);
                 }
@@ -48,7 +53,7 @@ public final class Bench {
                     Integer.parseInt(times[0]),
                     Integer.parseInt(times[1]),
                     Integer.parseInt(times[2]),
-                    only);
+only, baseline, idle);
         }
     }
 
@@ -84,7 +89,9 @@ public final class Bench {
         if (!options.only.equals("patroni")) {
             programs.add(AgentProgram.tamada());
         }
-        if (!options.only.equals("tamada") && Files.isExecutable(Path.of("/usr/bin/patroni"))) {
+        if (!options.baseline.isEmpty()) {
+ programs.add(new AgentProgram("baseline", List.of(options.baseline, "agent"), Launched.As.CALLER));
+ } else if (!options.only.equals("tamada") && Files.isExecutable(Path.of("/usr/bin/patroni"))) {
             programs.add(AgentProgram.patroni());
         }
         List<Map<Metric, List<Double>>> found = new ArrayList<>();
@@ -98,7 +105,7 @@ public final class Bench {
                                 .withProgram(program)
                                 .withTimes(options.ttl, options.loopWait, options.retryTimeout);
                 Map<Metric, List<Double>> into = found.get(which);
-                Round.run(plan)
+                Round.run(plan, options.idle)
                         .forEach(
                                 (metric, value) ->
                                         into.computeIfAbsent(metric, _ -> new ArrayList<>())

@@ -39,11 +39,12 @@ final class Round {
         this.cluster = cluster;
     }
 
-    static Map<Metric, Double> run(ClusterPlan plan) {
+    /// @param idle whether to measure the idle agent's load, which takes five minutes.
+    static Map<Metric, Double> run(ClusterPlan plan, boolean idle) {
         try (TestCluster cluster = TestCluster.planned(plan, "bench")) {
             Round round = new Round(cluster);
             try {
-                round.measure();
+                round.measure(idle);
             } catch (AssertionError e) {
                 System.out.println("  the round ended early: " + e.getMessage());
                 System.out.println(cluster.keepLogs(KEPT));
@@ -52,7 +53,7 @@ final class Round {
         }
     }
 
-    private void measure() {
+    private void measure(boolean idle) {
         cluster.startEtcd();
         long begun = System.nanoTime();
         cluster.nodes().forEach(TestNode::start);
@@ -61,7 +62,7 @@ final class Round {
 
         Await.pause(UNTIL_IDLE);
         note(Metric.MEMORY, pssMib(primary.agent().pid()));
-        idle();
+        if (idle) { idle(); }
         note(Metric.PRIMARY_REQUESTS, RequestLoad.aSecond(primary.restPort(), "/primary"));
         note(Metric.FIRST_ANSWER, firstAnswer(cluster.others(primary).getFirst()));
         primary = killPostmaster(cluster.awaitOnePrimaryAndStreaming(3, BOUND));
