@@ -137,7 +137,10 @@ class LauncherStagesTest {
         assertThat(ci.closingLine())
                 .startsWith("CI passed: [quick] 2 passed, 0 failed, 1 skipped")
                 .contains(
-                        "Node (npm) is not installed", "[slow] 2 passed", "Docker is not running");
+                        "[check] static checks completed",
+                        "Node (npm) is not installed",
+                        "[slow] 2 passed",
+                        "Docker is not running");
     }
 
     @ParameterizedTest

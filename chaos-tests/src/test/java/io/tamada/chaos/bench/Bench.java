@@ -20,27 +20,34 @@ public final class Bench {
     private static final String USAGE =
             "usage: bench [--rounds N] [--times TTL,LOOP_WAIT,RETRY_TIMEOUT]"
                     + " [--only tamada|patroni]\n"
- + "             [--baseline LAUNCHER] [--idle yes|no]\n"
+                    + "             [--baseline LAUNCHER] [--idle yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
-    private record Options(int rounds, int ttl, int loopWait, int retryTimeout, String only, String baseline, boolean idle) {
+    private record Options(
+            int rounds,
+            int ttl,
+            int loopWait,
+            int retryTimeout,
+            String only,
+            String baseline,
+            boolean idle) {
 
         static Options parse(String[] arguments) {
             int rounds = 2;
             // Patroni's own defaults.
             String[] times = {"30", "10", "10"};
             String only = "";
- String baseline = "";
- boolean idle = true;
+            String baseline = "";
+            boolean idle = true;
             for (int at = 0; at + 1 < arguments.length; at += 2) {
                 String value = arguments[at + 1];
                 switch (arguments[at]) {
                     case "--rounds" -> rounds = Integer.parseInt(value);
                     case "--times" -> times = value.split(",", -1);
                     case "--only" -> only = value;
- case "--baseline" -> baseline = value;
- case "--idle" -> idle = !value.equals("no");
+                    case "--baseline" -> baseline = value;
+                    case "--idle" -> idle = !value.equals("no");
                     case String other ->
                             throw new IllegalArgumentException("unknown option " + other);
                 }
@@ -53,7 +60,9 @@ public final class Bench {
                     Integer.parseInt(times[0]),
                     Integer.parseInt(times[1]),
                     Integer.parseInt(times[2]),
-only, baseline, idle);
+                    only,
+                    baseline,
+                    idle);
         }
     }
 
@@ -90,8 +99,11 @@ only, baseline, idle);
             programs.add(AgentProgram.tamada());
         }
         if (!options.baseline.isEmpty()) {
- programs.add(new AgentProgram("baseline", List.of(options.baseline, "agent"), Launched.As.CALLER));
- } else if (!options.only.equals("tamada") && Files.isExecutable(Path.of("/usr/bin/patroni"))) {
+            programs.add(
+                    new AgentProgram(
+                            "baseline", List.of(options.baseline, "agent"), Launched.As.CALLER));
+        } else if (!options.only.equals("tamada")
+                && Files.isExecutable(Path.of("/usr/bin/patroni"))) {
             programs.add(AgentProgram.patroni());
         }
         List<Map<Metric, List<Double>>> found = new ArrayList<>();

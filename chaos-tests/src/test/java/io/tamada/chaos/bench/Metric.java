@@ -6,8 +6,8 @@ package io.tamada.chaos.bench;
 enum Metric {
     BOOTSTRAP("three nodes from nothing to all streaming", "s", Better.LESS, "<= 8"),
     PRIMARY_REQUESTS("`/primary`, 16 connections", "requests/s", Better.MORE, ">= 10 x"),
-    MEMORY("memory of the idle leader's agent (PSS)", "MiB", Better.LESS, "<= 110"),
-    FIRST_ANSWER("start of an agent to its first REST answer", "s", Better.LESS, "<= 1.5"),
+    MEMORY("memory of the idle leader's agent (PSS)", "MiB", Better.LESS, "<= 95"),
+    FIRST_ANSWER("start of an agent to its first REST answer", "s", Better.LESS, "<= 1"),
     IDLE_PROCESSOR("processor time of an idle agent and its guard", "s/min", Better.LESS, "<= 0.2"),
     IDLE_REQUESTS("calls to etcd of an idle agent", "1/min", Better.LESS, "<= 15"),
     SWITCHOVER("switchover, last write to first write", "s", Better.LESS, "<= 0.2"),

@@ -62,7 +62,9 @@ final class Round {
 
         Await.pause(UNTIL_IDLE);
         note(Metric.MEMORY, pssMib(primary.agent().pid()));
-        if (idle) { idle(); }
+        if (idle) {
+            idle();
+        }
         note(Metric.PRIMARY_REQUESTS, RequestLoad.aSecond(primary.restPort(), "/primary"));
         note(Metric.FIRST_ANSWER, firstAnswer(cluster.others(primary).getFirst()));
         primary = killPostmaster(cluster.awaitOnePrimaryAndStreaming(3, BOUND));

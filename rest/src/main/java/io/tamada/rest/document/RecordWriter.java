@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tamada.rest.api.ApiJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -16,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the status document with the same result as [ApiJson]. The first health check would
+/// Writes the status document with the same result as `ApiJson`. The first health check would
 /// otherwise wait about 0.1 s for Jackson to load its bean serializers. Of Jackson's annotations,
 /// only [JsonInclude] is supported, which keeps a null field.
 final class RecordWriter {

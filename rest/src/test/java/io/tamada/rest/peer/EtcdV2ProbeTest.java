@@ -21,7 +21,7 @@ class EtcdV2ProbeTest {
     private final EtcdV2Probe probe = new EtcdV2Probe(PeerTls.UNVERIFIED, null, null);
 
     @ParameterizedTest
-    @CsvSource({"200, SOMETHING", "404, NOTHING", "401, SOMETHING", "503, SILENCE"})
+    @CsvSource({"200, PRESENT", "404, ABSENT", "401, PRESENT", "503, UNREACHABLE"})
     void whatEtcdAnswersSaysWhetherAClusterIsThere(int status, EtcdV2Probe.V2Keys expected)
             throws IOException {
         HttpServer server =
