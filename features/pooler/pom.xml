@@ -10,4 +10,14 @@
   </parent>
   <artifactId>tamada-pooler</artifactId>
   <name>Tamada :: pooler</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-rest</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

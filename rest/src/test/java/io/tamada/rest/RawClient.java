@@ -39,7 +39,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /// A request with a body, as `curl -d` sends it.
-    static RawClientResponse command(
+    public static RawClientResponse command(
             int port, String method, String path, String body, String... headers)
             throws IOException {
         try (RawClient wire = new RawClient(port)) {
