@@ -48,6 +48,7 @@ public final class RollingRestart implements OperationKind {
                         RollingRestartPlanner.CHECK, this::checkMembers,
                         RollingRestartPlanner.SWITCHOVER, memberAction,
                         RollingRestartPlanner.RESTART, memberAction,
+                        RollingRestartPlanner.RESTART_LEADER, memberAction,
                         RollingRestartPlanner.RESTART_IN_PLACE, memberAction);
     }
 

@@ -34,6 +34,9 @@ public final class RollingRestartPlanner {
     static final String RESTART = "restart";
     static final String RESTART_IN_PLACE = "restart-in-place";
 
+    /// Like [#RESTART], but the plan has warned that there may be no standby to switch over to.
+    static final String RESTART_LEADER = "restart-leader";
+
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(15);
 
@@ -125,7 +128,7 @@ public final class RollingRestartPlanner {
             } else {
                 steps.add(
                         OperationStep.of(
-                                leaderFirst ? RESTART_IN_PLACE : RESTART,
+                                leaderFirst ? RESTART_IN_PLACE : RESTART_LEADER,
                                 name,
                                 "Restart the leader " + name,
                                 timeout));

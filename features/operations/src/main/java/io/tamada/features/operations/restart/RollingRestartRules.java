@@ -206,6 +206,11 @@ final class RollingRestartRules {
                         ? List.of()
                         : view.members().stream().filter(this::isCandidate).toList();
         if (candidates.isEmpty()) {
+            if (!mayRestartInPlace(leader)) {
+                return RestartDecision.waiting(
+                        "Waiting for a standby that can take over from %s."
+                                .formatted(leader.name()));
+            }
             return step.action().equals(RollingRestartPlanner.SWITCHOVER)
                     ? RestartDecision.of(
                             StepCheck.skip(
@@ -241,6 +246,27 @@ final class RollingRestartRules {
                                                         needsSynchronousCandidate()
                                                                 ? " and synchronous"
                                                                 : "")));
+    }
+
+    /// A restart in place interrupts all clients, so a standby that is merely unreachable or
+    /// disconnected must not cause one. It is allowed if the plan has warned about it, or if the
+    /// standbys report a lasting reason that the plan could not know.
+    private boolean mayRestartInPlace(Member leader) {
+        if (step.action().equals(RollingRestartPlanner.RESTART_LEADER)
+                || step.action().equals(RollingRestartPlanner.RESTART_IN_PLACE)) {
+            return true;
+        }
+        List<Member> standbys =
+                view.members().stream()
+                        .filter(member -> !member.equals(leader))
+                        .filter(member -> RollingRestartPlanner.mayTakeOver(view, member))
+                        .toList();
+        return !standbys.isEmpty() && standbys.stream().allMatch(this::reportsIneligibility);
+    }
+
+    private boolean reportsIneligibility(Member standby) {
+        ServerReport report = survey.report(standby);
+        return report != null && (report.delayed() || report.lacksFencing());
     }
 
     private boolean isCandidate(Member member) {

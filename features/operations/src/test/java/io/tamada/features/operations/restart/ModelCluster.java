@@ -39,6 +39,7 @@ final class ModelCluster implements ClusterAccess {
         int recovery;
         boolean delayed;
         boolean startFails;
+        boolean unreachable;
         String startProblem = "";
     }
 
@@ -125,6 +126,9 @@ final class ModelCluster implements ClusterAccess {
     private MemberResponse answer(Member member, String request, JsonNode body) {
         String name = member.name().value();
         ModelServer server = server(name);
+        if (server.unreachable) {
+            return new MemberResponse(0, "no answer within 3 s");
+        }
         if (request.equals("GET /patroni")) {
             return new MemberResponse(200, status(member, server).toString());
         }

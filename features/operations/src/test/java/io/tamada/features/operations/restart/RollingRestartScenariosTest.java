@@ -146,6 +146,40 @@ class RollingRestartScenariosTest {
     }
 
     @Test
+    void anUnreachableStandbyDoesNotTurnTheSwitchoverIntoARestartInPlace() throws Exception {
+        cluster = new ModelCluster("a", "b");
+        DurableOperation operation = start("{\"members\": [\"a\"]}");
+        cluster.scene.disconnect("b");
+        cluster.server("b").unreachable = true;
+
+        DurableOperation waiting = run(operation);
+
+        assertThat(cluster.commands).isEmpty();
+        assertThat(message(waiting)).contains("a standby that can take over from a");
+        cluster.server("b").unreachable = false;
+        assertSucceeds(waiting, "switchover a b");
+    }
+
+    @Test
+    void theLastRunningServerIsNotRestartedUnlessThePlanHasWarned() throws Exception {
+        cluster = new ModelCluster("a", "b");
+        DurableOperation operation = runUntil(start("{}"), now -> now.currentIndex() == 2);
+        cluster.remove("b");
+
+        DurableOperation waiting = run(operation);
+
+        assertThat(cluster.commands).containsExactly("restart b");
+        assertThat(message(waiting)).contains("a standby that can take over from a");
+    }
+
+    @Test
+    void theLeaderIsRestartedInPlaceIfItsOnlyStandbyIsDelayed() throws Exception {
+        cluster = new ModelCluster("a", "b");
+        cluster.server("b").delayed = true;
+        assertSucceeds(start("{}"), "restart b", "restart a");
+    }
+
+    @Test
     void aDelayedStandbyIsNeitherAwaitedNorPromoted() throws Exception {
         cluster.server("b").delayed = true;
         assertSucceeds(start("{}"), "restart b", "restart c", "switchover a c");
