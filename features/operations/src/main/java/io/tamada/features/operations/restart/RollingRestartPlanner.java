@@ -141,6 +141,14 @@ public final class RollingRestartPlanner {
                                                 : "no standby can take over"));
             }
         }
+        for (Member other : cluster.members()) {
+            String problem = MemberHealth.problem(cluster, other);
+            if (problem != null && !members.contains(other)) {
+                warnings.add(
+                        "%s is not healthy: %s. The operation does not wait for it."
+                                .formatted(other.name(), problem));
+            }
+        }
         for (String absent : AbsentMembers.of(cluster, List.of(), Instant.EPOCH).keySet()) {
             warnings.add(
                     "The agent of %s is down, so its server is not restarted.".formatted(absent));

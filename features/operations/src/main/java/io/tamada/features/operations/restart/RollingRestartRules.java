@@ -3,6 +3,7 @@ package io.tamada.features.operations.restart;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
+import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class RollingRestartRules {
 
     private static final String START_TIME_NOTE = "start_time.";
+    private static final String HEALTHY_NOTE = "healthy.";
 
     private final DurableOperation operation;
     private final OperationStep step;
@@ -40,7 +42,7 @@ final class RollingRestartRules {
         this.options = RollingRestartOptions.of(operation.parameters());
     }
 
-    /// The first step records the start time of each postmaster.
+    /// The first step records the start time of each postmaster, and which members are healthy.
     StepCheck recordStartTimes() {
         Map<String, String> notes = new HashMap<>();
         for (Member member : plannedMembers()) {
@@ -49,6 +51,11 @@ final class RollingRestartRules {
                 return StepCheck.waiting(notRunning(member, report));
             }
             notes.put(START_TIME_NOTE + member.name(), report.startTime());
+        }
+        for (Member member : view.members()) {
+            if (MemberHealth.problem(view, member) == null) {
+                notes.put(HEALTHY_NOTE + member.name(), "true");
+            }
         }
         return StepCheck.done("The members are ready.").noting(notes);
     }
@@ -171,11 +178,15 @@ final class RollingRestartRules {
         if (request != null && (request.scheduledAt() == null || member.equals(leader))) {
             return StepCheck.waiting("Waiting for the switchover %s.".formatted(request));
         }
-        for (Member other : plannedMembers()) {
-            if (other.equals(member) || other.equals(leader)) {
+        for (Member other : view.members()) {
+            ServerReport report = survey.report(other);
+            if (report != null && report.isAboutToStop()) {
+                return StepCheck.waiting(
+                        "Waiting for the restart of %s to finish.".formatted(other.name()));
+            }
+            if (other.equals(member) || other.equals(leader) || !mustBeHealthy(other)) {
                 continue;
             }
-            ServerReport report = survey.report(other);
             if (report == null || !report.isRunning()) {
                 return StepCheck.waiting(notRunning(other, report));
             }
@@ -184,6 +195,12 @@ final class RollingRestartRules {
             }
         }
         return null;
+    }
+
+    /// A member outside the plan is ignored only if it was already unhealthy at the first step.
+    private boolean mustBeHealthy(Member member) {
+        return plannedMembers().contains(member)
+                || operation.notes().containsKey(HEALTHY_NOTE + member.name());
     }
 
     private RestartDecision forStandby(Member member, ServerReport report, ServerReport primary) {

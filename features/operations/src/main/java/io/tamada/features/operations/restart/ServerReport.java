@@ -2,11 +2,13 @@ package io.tamada.features.operations.restart;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a rolling restart uses of a member's `GET /patroni`. Patroni sends the same fields, except
@@ -69,6 +71,13 @@ record ServerReport(
 
     boolean isRunning() {
         return state.equals(MemberState.RUNNING.text()) && !startTime.isEmpty();
+    }
+
+    /// Whether the member has accepted a restart. Its server may still be running.
+    boolean isAboutToStop() {
+        return state.equals(MemberState.RESTARTING.text())
+                || Stream.of(RuleId.RESTART_PREPARES, RuleId.POOLERS_PAUSE, RuleId.RESTART_STOPS)
+                        .anyMatch(preparation -> preparation.code().equals(rule));
     }
 
     boolean hasFailedToRestart() {

@@ -41,6 +41,7 @@ final class ModelCluster implements ClusterAccess {
         boolean startFails;
         boolean unreachable;
         String startProblem = "";
+        String rule = "";
     }
 
     final ClusterScene scene = new ClusterScene();
@@ -189,6 +190,7 @@ final class ModelCluster implements ClusterAccess {
                 .put(
                         "postmaster_start_time",
                         "2026-01-02 03:04:0%d.5+00:00".formatted(server.starts));
+        status.putObject("tamada").putObject("rule").put("code", server.rule);
         if (member.role() == MemberRole.PRIMARY) {
             status.putObject("xlog").put("location", 100);
             return status;

@@ -7,6 +7,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -254,12 +255,33 @@ class RollingRestartScenariosTest {
     }
 
     @Test
-    void anUnhealthyMemberMustBeLeftOut() {
+    void aRestartThatWasRequestedElsewhereFinishesFirst() throws Exception {
+        cluster.server("b").rule = RuleId.RESTART_PREPARES.code();
+
+        DurableOperation waiting = run(start("{\"members\": [\"c\"]}"));
+
+        assertThat(cluster.commands).isEmpty();
+        assertThat(message(waiting)).contains("the restart of b");
+        cluster.server("b").rule = "";
+        cluster.server("b").recovery = 20;
+        DurableOperation starting = runUntil(waiting, now -> message(now).contains("on b"));
+        assertThat(message(starting)).contains("PostgreSQL on b (starting)");
+        assertThat(cluster.commands).isEmpty();
+    }
+
+    @Test
+    void anUnhealthyMemberMustBeLeftOut() throws Exception {
         cluster.scene.change("c", member -> member.withState(MemberState.STOPPED));
 
         assertThat(plan("{}").toString())
                 .contains("NotPossible", "c is not healthy: its server is stopped");
-        assertThat(plan("{\"members\": [\"a\", \"b\"]}")).isInstanceOf(PlanResult.Planned.class);
+        String others = "{\"members\": [\"a\", \"b\"]}";
+        assertThat(((PlanResult.Planned) plan(others)).warnings())
+                .singleElement()
+                .asString()
+                .contains("c is not healthy", "does not wait for it");
+        cluster.server("c").unreachable = true;
+        assertSucceeds(start(others), "restart b", "switchover a b");
     }
 
     @Test
