@@ -150,7 +150,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
                             nodeSurvived ? IncidentCause.AGENT_KILLED : IncidentCause.NODE_DIED,
                             "");
                 }
-                addAgentEntry("started");
+                journal.add(agentEntry("started"));
             }
             case AgentEvent.LoopStarted(var unreachableEndpoints, var raftTerm) -> {
                 var probes =
@@ -215,19 +215,18 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         }
     }
 
-    private void addAgentEntry(String what) {
+    private JournalEntry agentEntry(String what) {
         String version = context.restSettings().productVersion();
-        journal.add(
-                new JournalEntry(
-                        Instant.now(),
-                        JournalEntry.EntryKind.AGENT,
-                        Map.of("what", what, "version", version)));
+        return new JournalEntry(
+                Instant.now(),
+                JournalEntry.EntryKind.AGENT,
+                Map.of("what", what, "version", version));
     }
 
     /// The last writes run concurrently, so that neither a disk nor etcd can hold up the other.
     @Override
     public void close(CloseReason reason) throws InterruptedException {
-        addAgentEntry("ended");
+        journal.addLast(agentEntry("ended"));
         Thread lastEntries = context.threads().start("journal", journal::flush);
         HistoryPublisher connected = publisher;
         if (connected != null) {

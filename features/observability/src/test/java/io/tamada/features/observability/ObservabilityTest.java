@@ -78,6 +78,16 @@ class ObservabilityTest {
     }
 
     @Test
+    void nothingFollowsTheEntryForTheExit() throws Exception {
+        Observability feature = start(false);
+        feature.close(CloseReason.SERVER_STOPPED);
+
+        feature.handle(new AgentEvent.StepFailed(Instant.now(), "promote", "busy"));
+
+        assertThat(feature.journalEntries(1).getFirst()).contains("\"what\":\"ended\"");
+    }
+
+    @Test
     void aSnapshotThatWasQueuedKeepsItsTime() {
         Observability feature = start(false);
         Snapshot snapshot = context.snapshot();

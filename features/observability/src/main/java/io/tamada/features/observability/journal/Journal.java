@@ -36,6 +36,7 @@ public final class Journal {
     private final AtomicLong number = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
     private boolean warned;
+    private boolean ended;
 
     /// @param directory the agent's state directory.
     /// @param requestFlush makes another thread call [#flush].
@@ -72,8 +73,20 @@ public final class Journal {
                 .anyMatch(line -> !ApiJson.parse(line).path("what").asText().equals("ended"));
     }
 
+    /// Adds the entry for the agent's exit. Later entries are ignored, because [#isBrokenOff]
+    /// would take them for a crash.
+    public void addLast(JournalEntry event) {
+        synchronized (shown) {
+            add(event);
+            ended = true;
+        }
+    }
+
     public void add(JournalEntry event) {
         synchronized (shown) {
+            if (ended) {
+                return;
+            }
             String line = event.line(number.incrementAndGet());
             show(line);
             if (!waiting.offer(line)) {
