@@ -72,6 +72,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-dcs</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>

@@ -31,6 +31,7 @@ public final class OperationClient implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration CLAIM_TIMEOUT = OperationDispatcher.LEASE_TTL.multipliedBy(2);
     private static final Duration ETCD_OUTAGE_TIMEOUT = Duration.ofMinutes(2);
+    private static final int MAX_QUOTED_LENGTH = 80;
 
     /// A request to the store.
     interface StoreRequest<T extends @Nullable Object> {
@@ -214,7 +215,10 @@ public final class OperationClient implements AutoCloseable {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     "ID: found '%s', expected an ID that tamada operation list shows"
-                            .formatted(id));
+                            .formatted(
+                                    id.length() <= MAX_QUOTED_LENGTH
+                                            ? id
+                                            : id.substring(0, MAX_QUOTED_LENGTH) + "..."));
         }
         return stored;
     }

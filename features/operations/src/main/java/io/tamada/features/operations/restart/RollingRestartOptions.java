@@ -36,6 +36,8 @@ public record RollingRestartOptions(
     private static final String ABORT_TRANSACTIONS = "abort_transactions";
     private static final String SKIP_START_CHECK = "skip_start_check";
 
+    private static final int MAX_ERRORS = 10;
+
     private static final List<String> FIELDS =
             List.of(
                     MEMBERS,
@@ -62,7 +64,7 @@ public record RollingRestartOptions(
                 json.path(SKIP_START_CHECK).booleanValue());
     }
 
-    /// Returns one message for each invalid parameter.
+    /// Returns one message for each invalid parameter, up to a limit.
     static List<String> errors(JsonNode json) {
         List<String> errors = new ArrayList<>();
         for (Map.Entry<String, JsonNode> field : json.properties()) {
@@ -80,7 +82,7 @@ public record RollingRestartOptions(
                                         expected));
             }
         }
-        return errors;
+        return errors.stream().limit(MAX_ERRORS).toList();
     }
 
     /// Describes what the field requires; null if the value is valid.

@@ -338,6 +338,17 @@ class RollingRestartScenariosTest {
         assertThat(cluster.commands).containsExactly("withdraw");
     }
 
+    @Test
+    void manyInvalidParametersGiveAShortMessage() {
+        var parameters = JsonBody.empty();
+        for (int i = 0; i < 5000; i++) {
+            parameters.put("p" + i, 1);
+        }
+        assertThat(plan(parameters.toString()).toString())
+                .contains("p0: unknown parameter")
+                .hasSizeLessThan(2000);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
