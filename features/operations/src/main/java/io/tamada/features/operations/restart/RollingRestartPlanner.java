@@ -155,7 +155,9 @@ public final class RollingRestartPlanner {
         }
         ClusterConfig.SyncSettings synchronous = config(cluster).synchronous();
         List<Member> confirming =
-                standbys.stream().filter(standby -> !standby.tags().neverSynchronous()).toList();
+                standbys.stream()
+                        .filter(standby -> mayBecomeSynchronous(cluster, standby))
+                        .toList();
         if (synchronous.isOn() && synchronous.strict() && confirming.size() == 1) {
             warnings.add(
                     "synchronous_mode_strict is on and there is only one synchronous standby, so commits wait while it restarts.");
@@ -176,7 +178,14 @@ public final class RollingRestartPlanner {
             // It has no synchronous standbys, and the mode `on` accepts no other candidate.
             return config(cluster).synchronous().mode() == SynchronousMode.QUORUM;
         }
+        return mayBecomeSynchronous(cluster, standby);
+    }
+
+    /// Only a standby that streams directly from the leader can acknowledge commits.
+    private static boolean mayBecomeSynchronous(ClusterView cluster, Member standby) {
+        MemberTags tags = standby.tags();
         return !tags.neverSynchronous()
+                && !tags.noStream()
                 && (tags.replicateFrom() == null
                         || cluster.member(tags.replicateFrom()) == null
                         || (cluster.leader() != null

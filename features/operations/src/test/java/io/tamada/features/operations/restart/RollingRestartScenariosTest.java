@@ -9,6 +9,7 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.MemberState;
+import io.tamada.core.member.MemberTags;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
@@ -125,6 +126,17 @@ class RollingRestartScenariosTest {
         synchronous(SynchronousMode.ON, "b");
         assertThat(plan("{}").toString()).contains("commits wait");
         assertSucceeds(start("{}"), "restart b", "switchover a b");
+    }
+
+    @Test
+    void aCascadingStandbyDoesNotPreventTheWarningInStrictMode() {
+        synchronous(SynchronousMode.ON, "b");
+        assertThat(plan("{}").toString()).doesNotContain("commits wait");
+
+        var tags = new MemberTags(new TreeMap<>(Map.of("replicatefrom", "b")));
+        cluster.scene.change("c", member -> member.withTags(tags));
+
+        assertThat(plan("{}").toString()).contains("commits wait");
     }
 
     @ParameterizedTest
