@@ -46,7 +46,7 @@ final class AgentApi {
                         shared.probe,
                         shared.deadline,
                         shared.clock,
-                        facts(shared, new FeatureMonitoring(features)));
+                        facts(shared, features));
         RestServer server =
                 new RestServer(
                         shared::rest,
@@ -85,13 +85,14 @@ final class AgentApi {
         return server;
     }
 
-    private static AgentFacts facts(SharedState shared, FeatureMonitoring monitoring) {
+    private static AgentFacts facts(SharedState shared, FeatureHost features) {
         AgentLog log = AgentLog.installed();
         return new AgentFacts(
                 shared::storeLastSeenEpochSeconds,
                 () -> log == null ? 0 : log.queueSize(),
                 () -> log == null ? 0 : log.recordsLost(),
-                monitoring,
+                shared.monitoring,
+                features::metrics,
                 shared.featureHealth);
     }
 

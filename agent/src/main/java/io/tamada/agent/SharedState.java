@@ -15,6 +15,7 @@ import io.tamada.core.postgres.ProbeResultHolder;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.runtime.SystemClock;
 import io.tamada.platform.runtime.Waker;
+import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.control.RestartSchedule;
 import io.tamada.rest.health.FeatureHealthChecks;
@@ -33,6 +34,7 @@ final class SharedState {
     final WriteDeadline deadline = new WriteDeadline(this::wakeFencingThread);
     final FailsafeState failsafeState = new FailsafeState();
     final FeatureHealthChecks featureHealth = new FeatureHealthChecks();
+    final MonitoringState monitoring = new MonitoringState();
     final ServerRequestSlot serverRequests = new ServerRequestSlot();
     final RestartSchedule restarts = new RestartSchedule(waker::wake);
     final SnapshotHolder snapshots;

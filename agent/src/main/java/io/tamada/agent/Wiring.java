@@ -150,7 +150,8 @@ public final class Wiring {
                                 shared.clock,
                                 LocalInstance.of(postgres),
                                 members,
-                                shared.featureHealth));
+                                shared.featureHealth,
+                                shared.monitoring));
         this.stopHooks =
                 new PlannedStopHooks(features, shared.snapshots, shared.clock, shared.waker::wake);
         this.record =

@@ -362,7 +362,7 @@ public final class ApiFixture implements TimeSource {
                 this::settings, failsafeState, probe, this, () -> failsafeAcknowledgements++);
     }
 
-    public final FakeMonitoring monitoring = new FakeMonitoring();
+    public final MonitoringState monitoring = new MonitoringState();
 
     /// What the trial start finds.
     public volatile Callable<List<String>> trialStart = List::of;
@@ -404,20 +404,19 @@ public final class ApiFixture implements TimeSource {
     public final FeatureHealthChecks featureHealth = new FeatureHealthChecks();
 
     public ReadApi api() {
-        return new ReadApi(
-                settings(),
-                snapshots,
-                probe,
-                deadline,
-                this,
-                new AgentFacts(
-                        () -> {
-                            whenHealthIsChecked.run();
-                            return 1_767_323_045L;
-                        },
-                        () -> 0,
-                        () -> 0,
-                        monitoring,
-                        featureHealth));
+        return new ReadApi(settings(), snapshots, probe, deadline, this, agentFacts());
+    }
+
+    public AgentFacts agentFacts() {
+        return new AgentFacts(
+                () -> {
+                    whenHealthIsChecked.run();
+                    return 1_767_323_045L;
+                },
+                () -> 0,
+                () -> 0,
+                monitoring,
+                List::of,
+                featureHealth);
     }
 }

@@ -9,10 +9,12 @@ import io.tamada.core.postgres.ProbeResultHolder.ProbeReading;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+import io.tamada.rest.health.ProxyCheckLog.ProxyUsage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +66,29 @@ class RestServerTest {
                 assertThat(wire.isClosedByServer()).isTrue();
             }
         }
+    }
+
+    @Test
+    void aCheckOfThePrimaryIsRecordedWithTheStateOfTheProxy() throws IOException {
+        try (RawClient wire = new RawClient(port)) {
+            wire.send("GET /primary HTTP/1.1\r\nHost: x\r\nX-Haproxy-Server-State: UP\r\n\r\n");
+            assertThat(wire.response("GET").status()).isEqualTo(200);
+        }
+        assertThat(WORLD.monitoring.proxyChecks().recent(WORLD.now()))
+                .extracting(ProxyUsage::state)
+                .containsExactly("UP");
+    }
+
+    @Test
+    void theFailoverCountIsExportedOnceItHasBeenPublished() throws IOException {
+        assertThat(RawClient.once(port, "GET", "/metrics").body())
+                .contains("patroni_primary")
+                .doesNotContain("patroni_failover_count");
+
+        WORLD.monitoring.publish(new MonitoringState.EventTotals(3, Set.of()));
+
+        assertThat(RawClient.once(port, "GET", "/metrics").body())
+                .containsPattern("patroni_failover_count\\{.*} 3");
     }
 
     @Test

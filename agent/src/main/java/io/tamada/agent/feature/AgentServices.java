@@ -5,6 +5,7 @@ import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.util.function.Supplier;
@@ -17,4 +18,5 @@ public record AgentServices(
         TimeSource clock,
         LocalInstance server,
         WebRequests http,
-        FeatureHealthChecks healthChecks) {}
+        FeatureHealthChecks healthChecks,
+        MonitoringState monitoring) {}

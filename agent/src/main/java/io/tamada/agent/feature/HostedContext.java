@@ -11,6 +11,7 @@ import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
@@ -140,6 +141,11 @@ final class HostedContext implements FeatureContext {
     @Override
     public FeatureHealthChecks healthChecks() {
         return agent.healthChecks();
+    }
+
+    @Override
+    public MonitoringState monitoring() {
+        return agent.monitoring();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.tamada.features.api.LocalInstance;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.server.InstanceProcesses;
+import io.tamada.rest.MonitoringState;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.status.FeatureReport;
 import java.nio.file.Path;
@@ -74,7 +75,8 @@ final class HostFixture implements TimeSource, AutoCloseable {
                                         server.sessions(),
                                         new InstanceProcesses(server.settings().dataDirectory())),
                                 new WebRequests(),
-                                new FeatureHealthChecks()),
+                                new FeatureHealthChecks(),
+                                new MonitoringState()),
                         TIMEOUTS);
         host.start();
         return host;

@@ -95,16 +95,9 @@ class FeatureBoundariesTest {
                 .isEmpty();
     }
 
-    /// The agent passes the records of `observability` to released endpoints, such as `/why`.
     @Test
-    void theAgentNamesNoFeatureExceptObservability() {
-        assertThat(
-                        dependencies(
-                                (from, to) ->
-                                        !isInFeature(from)
-                                                && isInFeature(to)
-                                                && !moduleOf(to).equals("observability")))
-                .isEmpty();
+    void theAgentNamesNoFeature() {
+        assertThat(dependencies((from, to) -> !isInFeature(from) && isInFeature(to))).isEmpty();
     }
 
     /// A virtual thread does not inherit the feature's thread group, so its uncaught exception

@@ -5,7 +5,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ServerStatus;
-import io.tamada.rest.Monitoring;
+import io.tamada.rest.MonitoringState.EventTotals;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +22,7 @@ final class ClusterMetrics {
 
     private ClusterMetrics() {}
 
-    static void write(Metrics metrics, StatusFacts facts, Monitoring.@Nullable ClusterPast past) {
+    static void write(Metrics metrics, StatusFacts facts, @Nullable EventTotals totals) {
         Tags cluster = Tags.of("cluster", facts.header().scope());
         String self = facts.header().member().value();
         metrics.gauge(
@@ -35,19 +35,19 @@ final class ClusterMetrics {
                 "1 if this node leads, 0 otherwise.",
                 cluster.and("node", self),
                 facts.leads() ? 1 : 0);
-        if (past != null) {
+        if (totals != null) {
             metrics.gauge(
                     "patroni_failover_count",
                     "Failovers of the cluster, without switchovers.",
                     cluster,
-                    (double) past.failovers());
+                    (double) totals.failovers());
         }
         ClusterView view = facts.snapshot() == null ? null : facts.snapshot().view();
         ServerStatus status = facts.status();
         if (!facts.leads() || view == null || status == null) {
             return;
         }
-        Set<String> standbys = new TreeSet<>(past == null ? Set.of() : past.members());
+        Set<String> standbys = new TreeSet<>(totals == null ? Set.of() : totals.members());
         view.members().forEach(member -> standbys.add(member.name().value()));
         standbys.remove(self);
         for (String name : standbys) {

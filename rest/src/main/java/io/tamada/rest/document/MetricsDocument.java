@@ -11,7 +11,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerStatus.ReplicationConnection;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
-import io.tamada.rest.Monitoring;
+import io.tamada.rest.AgentFacts;
 import io.tamada.rest.health.HealthFacts.SyncRole;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,18 +26,15 @@ public final class MetricsDocument {
 
     /// @param term the write deadline, or null when this member does not lead.
     public static byte[] of(
-            StatusFacts facts,
-            WriteDeadline.@Nullable Term term,
-            Monotonic now,
-            Monitoring monitoring) {
+            StatusFacts facts, WriteDeadline.@Nullable Term term, Monotonic now, AgentFacts agent) {
         Metrics metrics = new Metrics(facts.header().scope(), facts.header().member().value());
         patroni(metrics, facts);
         positions(metrics, facts.status());
         replication(metrics, facts);
         cluster(metrics, facts);
         tamada(metrics, facts, term, now);
-        ClusterMetrics.write(metrics, facts, monitoring.past());
-        return metrics.scrape(monitoring.meters()).getBytes(StandardCharsets.UTF_8);
+        ClusterMetrics.write(metrics, facts, agent.monitoring().eventTotals());
+        return metrics.scrape(agent.featureMetrics().get()).getBytes(StandardCharsets.UTF_8);
     }
 
     private static void patroni(Metrics metrics, StatusFacts facts) {

@@ -17,7 +17,6 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.AgentFacts;
-import io.tamada.rest.Monitoring;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.document.DocumentHeader;
 import io.tamada.rest.document.MetricsDocument;
@@ -29,13 +28,15 @@ import io.tamada.rest.health.HealthFacts.LeaseCover;
 import io.tamada.rest.health.HealthParameters;
 import io.tamada.rest.health.HealthRules;
 import io.tamada.rest.health.HealthVerdict;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the state of the agent to health checks and controllers. It only reads what other
-/// threads have published and takes no lock, so it may run on the event loop.
+/// threads have published, so it may run on the event loop. The exception is [#metrics], which
+/// waits a limited time for the metrics of the features.
 public final class ReadApi {
 
     /// How long one who needs a new reading waits for it: less than a member in a race does.
@@ -178,12 +179,15 @@ public final class ReadApi {
         return new ReadResponse(
                 200,
                 ReadResponse.ContentType.METRICS,
-                MetricsDocument.of(status(health), moment.term(), health.now(), monitoring()),
+                MetricsDocument.of(status(health), moment.term(), health.now(), agent),
                 null);
     }
 
-    public Monitoring monitoring() {
-        return agent.monitoring();
+    /// Records that a client has requested `/primary`.
+    ///
+    /// @param state what HAProxy reports with `http-check send-state`; otherwise empty.
+    void recordProxyCheck(InetAddress proxy, String state) {
+        agent.monitoring().proxyChecks().add(proxy, state, time.now());
     }
 
     /// All that is known at one moment. The clock is read after the boards, so that nothing looks

@@ -213,10 +213,8 @@ final class RequestFilter extends ChannelDuplexHandler {
             return;
         }
         if (context.channel().remoteAddress() instanceof InetSocketAddress proxy) {
-            api.monitoring()
-                    .checkedBy(
-                            proxy.getAddress(),
-                            request.headers().get("X-Haproxy-Server-State", ""));
+            api.recordProxyCheck(
+                    proxy.getAddress(), request.headers().get("X-Haproxy-Server-State", ""));
         }
         ReadResponse settled = api.primaryIfSettled(target);
         if (settled != null) {

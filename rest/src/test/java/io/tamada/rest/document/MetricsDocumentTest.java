@@ -11,10 +11,12 @@ import io.tamada.core.member.RejoinStep;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.rejoin.RejoinState;
 import io.tamada.rest.ApiFixture;
+import io.tamada.rest.MonitoringState.EventTotals;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,10 @@ class MetricsDocumentTest {
 
     private final ApiFixture world = new ApiFixture();
 
+    MetricsDocumentTest() {
+        world.monitoring.publish(new EventTotals(2, Set.of("node-gone")));
+    }
+
     /// Parses strictly: every sample belongs to the family announced just before it, no family
     /// and no sample comes twice, the text ends with a line feed.
     private Map<String, Double> samples() {
@@ -39,7 +45,7 @@ class MetricsDocumentTest {
                                 StatusDocumentTest.facts(world, 0),
                                 world.deadline.current(),
                                 world.now,
-                                world.monitoring),
+                                world.agentFacts()),
                         StandardCharsets.UTF_8);
         assertThat(text).endsWith("\n");
         Map<String, Double> samples = new LinkedHashMap<>();

@@ -6,6 +6,7 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
@@ -56,6 +57,10 @@ public interface FeatureContext {
 
     /// Receives the results of the feature's health checks, which proxies poll.
     FeatureHealthChecks healthChecks();
+
+    /// The checks of `/primary` that the REST API has recorded, and the totals of the cluster's
+    /// events that it exports as metrics.
+    MonitoringState monitoring();
 
     /// The other features of this agent.
     RunningFeatures features();

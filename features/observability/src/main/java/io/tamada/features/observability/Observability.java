@@ -13,6 +13,7 @@ import io.tamada.features.api.ClusterEventRecorder;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.observability.events.ClusterEvent;
+import io.tamada.features.observability.events.EventLog;
 import io.tamada.features.observability.events.EventRecorder;
 import io.tamada.features.observability.events.EventSource;
 import io.tamada.features.observability.events.HistoryPublisher;
@@ -25,6 +26,7 @@ import io.tamada.features.observability.journal.SnapshotEvents;
 import io.tamada.features.observability.monitoring.AgentMonitoring;
 import io.tamada.features.observability.monitoring.Meters;
 import io.tamada.platform.runtime.Waker;
+import io.tamada.rest.MonitoringState.EventTotals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +66,7 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         this.events =
                 new EventRecorder(
                         context::settings,
+                        this::publishTotals,
                         this::delivered,
                         task -> context.threads().start("webhook", task::run),
                         historyWaker::wake);
@@ -208,6 +211,13 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
         Objects.requireNonNull(meters).refresh();
     }
 
+    private void publishTotals(EventLog log) {
+        context.monitoring()
+                .publish(
+                        new EventTotals(
+                                log.count(EventKind.FAILOVER), log.told().members().keySet()));
+    }
+
     private void delivered(String webhook, boolean succeeded) {
         Meters bound = meters;
         if (bound != null) {
@@ -248,10 +258,6 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
     @Override
     public boolean eventsAreCurrent() {
         return events.isCurrent();
-    }
-
-    public EventRecorder events() {
-        return events;
     }
 
     public AgentMonitoring monitoring() {

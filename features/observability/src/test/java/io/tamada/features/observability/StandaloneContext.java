@@ -13,6 +13,7 @@ import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.LocalInstance;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.platform.http.WebRequests;
+import io.tamada.rest.MonitoringState;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.health.FeatureHealthChecks;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ public final class StandaloneContext implements FeatureContext, FeatureThreads, 
     public volatile AgentSettings settings;
 
     private final Path directory;
+    private final MonitoringState monitoring = new MonitoringState();
     private final List<Thread> started = new CopyOnWriteArrayList<>();
     private final List<Exception> failures = new CopyOnWriteArrayList<>();
 
@@ -91,6 +93,11 @@ public final class StandaloneContext implements FeatureContext, FeatureThreads, 
     @Override
     public FeatureHealthChecks healthChecks() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MonitoringState monitoring() {
+        return monitoring;
     }
 
     @Override

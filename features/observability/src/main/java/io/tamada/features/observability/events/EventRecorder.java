@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ public final class EventRecorder {
     private record PendingCommand(ClusterEvent event, Instant at) {}
 
     private final Supplier<AgentSettings> settings;
+    private final Consumer<EventLog> onRead;
     private final Runnable requestSynchronization;
     private final Queue<PendingCommand> commands = new ArrayBlockingQueue<>(WAITING_LIMIT);
     private final DroppedEvents dropped = new DroppedEvents();
@@ -49,15 +51,18 @@ public final class EventRecorder {
     private long revision;
     private boolean warned;
 
+    /// @param onRead receives each new version of the log that is read from etcd.
     /// @param onDelivery receives the webhook's name, and whether an attempt has succeeded.
     /// @param senders runs each task on a new thread.
     /// @param requestSynchronization makes another thread call [#synchronize].
     public EventRecorder(
             Supplier<AgentSettings> settings,
+            Consumer<EventLog> onRead,
             BiConsumer<String, Boolean> onDelivery,
             Executor senders,
             Runnable requestSynchronization) {
         this.settings = settings;
+        this.onRead = onRead;
         this.requestSynchronization = requestSynchronization;
         this.deliveries =
                 new WebhookDeliveries(
@@ -144,6 +149,7 @@ public final class EventRecorder {
                         "the key SCOPE.tamada-events in etcd does not contain a JSON object; a new event log is started");
             }
             log = EventCodec.readLog(json);
+            onRead.accept(log());
         }
         revision = stored.revision();
         return true;

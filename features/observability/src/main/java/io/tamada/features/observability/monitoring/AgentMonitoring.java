@@ -15,7 +15,6 @@ import io.tamada.features.observability.events.EventLog;
 import io.tamada.features.observability.monitoring.ClusterOverview.HealthSummary;
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
 import io.tamada.platform.http.WebRequests;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -44,7 +43,6 @@ public final class AgentMonitoring {
     private final BackgroundPoll<EtcdHealth> etcdPoll;
     private final PredecessorTracker predecessors = new PredecessorTracker();
     private final Trend trend = new Trend();
-    private final Proxies proxies = new Proxies();
 
     public AgentMonitoring(
             FeatureContext context, Supplier<EventLog> events, Supplier<List<LeaderTerm>> terms) {
@@ -77,13 +75,6 @@ public final class AgentMonitoring {
                     LeaderChange.Evidence.none(System.currentTimeMillis()),
                     snapshot.at());
         }
-    }
-
-    /// A proxy has requested `/primary`.
-    ///
-    /// @param state what HAProxy reports with `http-check send-state`; otherwise empty.
-    public void checkedBy(InetAddress proxy, String state) {
-        proxies.checked(proxy, state, context.clock().now());
     }
 
     /// @param snapshot a snapshot that has a view of the cluster.
@@ -126,7 +117,7 @@ public final class AgentMonitoring {
                 context.settings().rest().authentication() != null,
                 leader == null ? null : termStart(leader),
                 context.settings().etcd3().hosts().stream().map(Object::toString).toList(),
-                proxies.list(now),
+                Proxies.list(context.monitoring().proxyChecks(), now),
                 snapshot.config().pooling().enabled() ? livePoolers.list(view.members()) : null,
                 trend.samples(now),
                 Overview.fieldsExcept(cluster, "members"));

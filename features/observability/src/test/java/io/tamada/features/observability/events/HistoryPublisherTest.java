@@ -15,6 +15,7 @@ import io.tamada.features.api.ClusterScene;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +25,10 @@ class HistoryPublisherTest {
     private final AgentSettings settings =
             AgentFixtures.settings(AgentFixtures.SETTINGS, Path.of("/nonexistent"));
     private final StoredEvents etcd = new StoredEvents();
+    private final List<EventLog> versionsRead = new ArrayList<>();
     private final EventRecorder events =
-            new EventRecorder(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
+            new EventRecorder(
+                    () -> settings, versionsRead::add, (_, _) -> {}, Runnable::run, () -> {});
     private final HistoryPublisher publisher =
             new HistoryPublisher(
                     settings.name(),
@@ -57,6 +60,7 @@ class HistoryPublisherTest {
         events.changed();
         cycle();
         assertThat(events.log().last()).isEqualTo(8);
+        assertThat(versionsRead).extracting(EventLog::last).containsExactly(7L, 8L);
 
         scene.storeFailure = "timeout";
         cycle();

@@ -79,7 +79,7 @@ class AgentMonitoringTest {
     void theOverviewExtendsTheClusterDocument() {
         terms.addAll(List.of(term(4, "earlier"), term(10, "current"), term(12, "later")));
         Snapshot snapshot = scene.snapshot();
-        monitoring.checkedBy(InetAddress.ofLiteral("127.0.0.1"), "");
+        context.monitoring().proxyChecks().add(InetAddress.ofLiteral("127.0.0.1"), "", scene.now());
         scene.pass(2);
 
         JsonNode overview = overview(snapshot);

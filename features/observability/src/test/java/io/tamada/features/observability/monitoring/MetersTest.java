@@ -42,7 +42,7 @@ class MetersTest {
                     .settings();
     private final ClusterScene scene = new ClusterScene();
     private final EventRecorder events =
-            new EventRecorder(() -> settings, (_, _) -> {}, Runnable::run, () -> {});
+            new EventRecorder(() -> settings, _ -> {}, (_, _) -> {}, Runnable::run, () -> {});
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Meters meters = new Meters(registry, () -> settings, events, scene.snapshot());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.api.ApiJson;
+import io.tamada.rest.health.ProxyCheckLog;
 import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -15,21 +16,21 @@ class ProxiesTest {
     private static final String STATE =
             "UP; name=primary/member1; node=lb; weight=1/1; scur=3/7; qcur=0";
 
-    private final Proxies proxies = new Proxies();
+    private final ProxyCheckLog checks = new ProxyCheckLog();
 
     private static Monotonic at(int seconds) {
         return new Monotonic(Duration.ofSeconds(seconds).toNanos());
     }
 
     private JsonNode list(int seconds) {
-        return ApiJson.MAPPER.valueToTree(proxies.list(at(seconds)));
+        return ApiJson.MAPPER.valueToTree(Proxies.list(checks, at(seconds)));
     }
 
     @Test
     void aProxyIsListedWithItsIntervalAndItsStateUntilItStopsChecking() {
-        proxies.checked(PROXY, STATE, at(0));
-        proxies.checked(PROXY, STATE, at(2));
-        proxies.checked(PROXY, "", at(4));
+        checks.add(PROXY, STATE, at(0));
+        checks.add(PROXY, STATE, at(2));
+        checks.add(PROXY, "", at(4));
 
         assertThat(list(5).toString())
                 .isEqualTo(
@@ -41,8 +42,8 @@ class ProxiesTest {
 
     @Test
     void theCountStartsAgainAfterALongSilence() {
-        proxies.checked(PROXY, STATE, at(0));
-        proxies.checked(PROXY, "", at(100));
+        checks.add(PROXY, STATE, at(0));
+        checks.add(PROXY, "", at(100));
 
         assertThat(list(100).toString())
                 .isEqualTo("[{\"address\":\"10.0.1.1\",\"age_ms\":0,\"checks\":1}]");
@@ -50,11 +51,11 @@ class ProxiesTest {
 
     @Test
     void expiredClientsMakeRoomEvenIfNobodyHasReadTheList() {
-        for (int client = 0; client < Proxies.MAX_PROXIES; client++) {
-            proxies.checked(InetAddress.ofLiteral("10.9.9." + client), "", at(0));
+        for (int client = 0; client < ProxyCheckLog.MAX_PROXIES; client++) {
+            checks.add(InetAddress.ofLiteral("10.9.9." + client), "", at(0));
         }
 
-        proxies.checked(PROXY, STATE, at(61));
+        checks.add(PROXY, STATE, at(61));
 
         assertThat(list(61).findValuesAsText("address")).containsExactly("10.0.1.1");
     }
