@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// `tamada.pooling` of the dynamic configuration. The sizes are those of one PgBouncer.
+/// The built-in settings in the section `tamada.pooling` of the dynamic configuration. The pooler
+/// feature declares the sizes of the pools itself.
 ///
 /// @param pauseBudget how long transactions may take to end before a planned stop; zero for no
 ///     pause.
@@ -13,18 +14,12 @@ import java.util.Locale;
 ///     client, in addition to those that they always ignore.
 @RecordBuilder
 public record ClusterPoolingSettings(
-        boolean enabled,
-        PoolMode mode,
-        int poolSize,
-        int maxClients,
-        int reserve,
-        Duration pauseBudget,
-        List<String> ignoredParameters)
+        boolean enabled, PoolMode mode, Duration pauseBudget, List<String> ignoredParameters)
         implements ClusterPoolingSettingsBuilder.With {
 
     public static final ClusterPoolingSettings OFF =
             new ClusterPoolingSettings(
-                    false, PoolMode.TRANSACTION, 20, 100, 5, Duration.ofSeconds(2), List.of());
+                    false, PoolMode.TRANSACTION, Duration.ofSeconds(2), List.of());
 
     /// For how long a client has a server connection.
     public enum PoolMode {

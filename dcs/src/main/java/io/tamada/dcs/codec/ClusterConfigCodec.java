@@ -116,9 +116,6 @@ public final class ClusterConfigCodec {
         return new ClusterPoolingSettings(
                 values.get(ClusterSettings.POOLING_ENABLED),
                 values.get(ClusterSettings.POOL_MODE),
-                values.get(ClusterSettings.POOL_SIZE),
-                values.get(ClusterSettings.POOL_MAX_CLIENTS),
-                values.get(ClusterSettings.POOL_RESERVE),
                 values.get(ClusterSettings.PAUSE_BUDGET),
                 custom.parameterNames(ClusterSettings.POOL_IGNORED_PARAMETERS));
     }

@@ -648,29 +648,6 @@ public final class ClusterSettings {
                             transaction or a statement.
                             """);
 
-    public static final SettingDefinition<Integer> POOL_SIZE =
-            CATALOG.declare("tamada.pooling.default_pool_size", SettingType.integerFrom(1))
-                    .withDefault(DEFAULTS.pooling().poolSize())
-                    .describedAs(
-                            """
-                            Sets the maximum number of server connections for each pooler, user and
-                            database.
-                            """);
-
-    public static final SettingDefinition<Integer> POOL_MAX_CLIENTS =
-            CATALOG.declare("tamada.pooling.max_client_conn", SettingType.integerFrom(1))
-                    .withDefault(DEFAULTS.pooling().maxClients())
-                    .describedAs("Sets the maximum number of client connections for each pooler.");
-
-    public static final SettingDefinition<Integer> POOL_RESERVE =
-            CATALOG.declare("tamada.pooling.reserve_pool_size", SettingType.integerFrom(0))
-                    .withDefault(DEFAULTS.pooling().reserve())
-                    .describedAs(
-                            """
-                            Sets how many additional server connections a pool may open for clients
-                            that have waited for one second.
-                            """);
-
     public static final SettingDefinition<Void> POOL_IGNORED_PARAMETERS =
             CATALOG.declare(
                             "tamada.pooling.ignore_startup_parameters",

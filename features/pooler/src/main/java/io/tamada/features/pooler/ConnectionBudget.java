@@ -1,6 +1,5 @@
 package io.tamada.features.pooler;
 
-import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.postgres.pooler.ServerLoad;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +28,7 @@ final class ConnectionBudget {
 
     /// @param poolers how many poolers may open connections to the server at the same time.
     static PoolLimits limits(
-            ClusterPoolingSettings settings, List<PoolUsage> pools, ServerLoad load, int poolers) {
+            PoolerSettings settings, List<PoolUsage> pools, ServerLoad load, int poolers) {
         int own = pools.stream().mapToInt(PoolUsage::slots).sum();
         int share = (int) (SHARE * (load.free() + Math.min(own, load.used())));
         // All poolers see the same free slots, so each claims only its part of them at a time.

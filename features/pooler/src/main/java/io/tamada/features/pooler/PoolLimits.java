@@ -1,6 +1,5 @@
 package io.tamada.features.pooler;
 
-import io.tamada.core.cluster.ClusterPoolingSettings;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
@@ -16,7 +15,7 @@ record PoolLimits(
     static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
 
     /// The limits while the server has enough free connection slots.
-    static PoolLimits configured(ClusterPoolingSettings settings) {
+    static PoolLimits configured(PoolerSettings settings) {
         return new PoolLimits(
                 settings.poolSize(), settings.reserve(), IDLE_TIMEOUT, LIFETIME, WAIT_TIMEOUT);
     }

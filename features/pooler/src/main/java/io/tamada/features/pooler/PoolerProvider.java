@@ -7,6 +7,7 @@ import io.tamada.features.api.DoctorContext;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureProvider;
+import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 
 /// Declares the feature that manages PgBouncer.
@@ -20,6 +21,12 @@ public final class PoolerProvider implements FeatureProvider {
     @Override
     public Feature create(FeatureContext context) {
         return new PoolerFeature(context);
+    }
+
+    @Override
+    public List<SettingDefinition<?>> settings() {
+        return List.of(
+                PoolerSettings.POOL_SIZE, PoolerSettings.MAX_CLIENTS, PoolerSettings.RESERVE);
     }
 
     @Override

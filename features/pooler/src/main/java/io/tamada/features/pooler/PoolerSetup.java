@@ -158,7 +158,7 @@ final class PoolerSetup {
         String serverAuthority = login.options().get("sslrootcert");
         return new PoolerConfig(
                 installed,
-                snapshot.config().pooling(),
+                PoolerSettings.of(snapshot.config()),
                 settings.get().postgresql().listen().hosts(),
                 login,
                 local,

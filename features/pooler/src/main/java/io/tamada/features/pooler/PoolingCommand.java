@@ -100,7 +100,7 @@ final class PoolingCommand extends ControlCommand {
                         1, "the configuration was not changed: " + answer.text());
             }
         }
-        ClusterPoolingSettings now = poolingOf(place.refresh());
+        PoolerSettings now = poolingOf(place.refresh());
         PoolStatus.PoolState due =
                 now.enabled() ? PoolStatus.PoolState.SERVING : PoolStatus.PoolState.OFF;
         long endNanos = System.nanoTime() + (changes.isEmpty() ? 0 : TIMEOUT.toNanos());
@@ -118,8 +118,8 @@ final class PoolingCommand extends ControlCommand {
         }
     }
 
-    private static ClusterPoolingSettings poolingOf(ClusterView view) {
-        return Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS).pooling();
+    private static PoolerSettings poolingOf(ClusterView view) {
+        return PoolerSettings.of(Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS));
     }
 
     private static void checkRequirements(ClusterContext place) throws DcsOptions.CommandException {
@@ -168,7 +168,7 @@ final class PoolingCommand extends ControlCommand {
         return MemberPooler.query(place.api(), place.view().members());
     }
 
-    private void show(ClusterPoolingSettings settings, List<MemberPooler> poolers)
+    private void show(PoolerSettings settings, List<MemberPooler> poolers)
             throws DcsOptions.CommandException {
         if (!settings.enabled()) {
             print("Pooling is off.\n");

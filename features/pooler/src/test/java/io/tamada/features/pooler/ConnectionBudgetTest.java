@@ -1,6 +1,6 @@
 package io.tamada.features.pooler;
 
-import static io.tamada.features.pooler.Fixtures.SETTINGS;
+import static io.tamada.features.pooler.Fixtures.DEFAULT_SIZES;
 import static io.tamada.features.pooler.Fixtures.SLOTS;
 import static io.tamada.features.pooler.Fixtures.busy;
 import static io.tamada.features.pooler.Fixtures.idle;
@@ -22,7 +22,7 @@ class ConnectionBudgetTest {
     private static PoolLimits limits(List<PoolUsage> pools, int others, int poolers) {
         int own = pools.stream().mapToInt(PoolUsage::slots).sum();
         return ConnectionBudget.limits(
-                SETTINGS, pools, new ServerLoad(SLOTS, own + others), poolers);
+                DEFAULT_SIZES, pools, new ServerLoad(SLOTS, own + others), poolers);
     }
 
     /// All poolers decide on the same sample, and their pools reach the new size at once.
@@ -55,7 +55,7 @@ class ConnectionBudgetTest {
     @Test
     void aSingleBusyPoolHasTheConfiguredLimits() {
         assertThat(limits(List.of(busy("d", 40, 20)), AGENT_SESSIONS, 1))
-                .isEqualTo(PoolLimits.configured(SETTINGS));
+                .isEqualTo(PoolLimits.configured(DEFAULT_SIZES));
     }
 
     @Test

@@ -14,7 +14,7 @@ final class FakeProcess implements PoolerProcess {
     private boolean paused;
     private boolean running;
     List<PoolUsage> pools = List.of();
-    PoolLimits limits = PoolLimits.configured(Fixtures.SETTINGS);
+    PoolLimits limits = PoolLimits.configured(Fixtures.DEFAULT_SIZES);
     @Nullable PoolRoute route;
     boolean diskIsFull;
     boolean drains = true;

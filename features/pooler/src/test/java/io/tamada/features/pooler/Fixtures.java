@@ -1,5 +1,6 @@
 package io.tamada.features.pooler;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
@@ -27,6 +28,8 @@ final class Fixtures {
 
     static final ClusterPoolingSettings SETTINGS = ClusterPoolingSettings.OFF.withEnabled(true);
 
+    static final PoolerSettings DEFAULT_SIZES = withDefaultSizes(SETTINGS);
+
     /// PostgreSQL's defaults.
     static final ConnectionSlots SLOTS = new ConnectionSlots(100, 3);
 
@@ -51,6 +54,10 @@ final class Fixtures {
                 Map.of());
     }
 
+    private static PoolerSettings withDefaultSizes(ClusterPoolingSettings settings) {
+        return PoolerSettings.of(ClusterConfig.DEFAULTS.withPooling(settings));
+    }
+
     static PoolerConfig config(int release) {
         return config(new PgBouncerRelease(Path.of("pgbouncer"), release), SETTINGS);
     }
@@ -58,7 +65,7 @@ final class Fixtures {
     static PoolerConfig config(PgBouncerRelease release, ClusterPoolingSettings settings) {
         return new PoolerConfig(
                 release,
-                settings,
+                withDefaultSizes(settings),
                 List.of("127.0.0.1"),
                 InstanceSettings.DatabaseRole.of(PoolerRole.NAME, "secret"),
                 new PooledServer.ServerAccess(accepting("all"), "postgres", null, SLOTS),

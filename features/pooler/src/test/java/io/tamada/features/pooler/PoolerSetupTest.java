@@ -2,6 +2,7 @@ package io.tamada.features.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.postgres.pooler.PooledServer;
@@ -58,7 +59,12 @@ class PoolerSetupTest {
         assertThat(config().listen()).containsExactly("127.0.0.1");
 
         node.stopServer();
-        node.pooling(Fixtures.SETTINGS.withPoolSize(7));
+        node.scene.view =
+                node.scene.view.withConfig(
+                        ClusterConfig.DEFAULTS
+                                .withPooling(Fixtures.SETTINGS)
+                                .withJson(
+                                        "{\"tamada\": {\"pooling\": {\"default_pool_size\": 7}}}"));
         assertThat(config().settings().poolSize()).isEqualTo(7);
     }
 

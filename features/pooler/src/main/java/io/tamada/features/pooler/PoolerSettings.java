@@ -1,0 +1,56 @@
+package io.tamada.features.pooler;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterPoolingSettings;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
+import io.tamada.platform.settings.SettingValues;
+
+/// The section `tamada.pooling` of the dynamic configuration. The sizes apply to one PgBouncer.
+///
+/// @param builtIn the settings of the section that this feature does not declare itself.
+record PoolerSettings(ClusterPoolingSettings builtIn, int poolSize, int maxClients, int reserve) {
+
+    static final SettingDefinition<Integer> POOL_SIZE =
+            SettingDefinition.cluster(
+                            "tamada.pooling.default_pool_size", SettingType.integerFrom(1))
+                    .withDefault(20)
+                    .describedAs(
+                            """
+                            Sets the maximum number of server connections for each pooler, user and
+                            database.
+                            """);
+
+    static final SettingDefinition<Integer> MAX_CLIENTS =
+            SettingDefinition.cluster("tamada.pooling.max_client_conn", SettingType.integerFrom(1))
+                    .withDefault(100)
+                    .describedAs("Sets the maximum number of client connections for each pooler.");
+
+    static final SettingDefinition<Integer> RESERVE =
+            SettingDefinition.cluster(
+                            "tamada.pooling.reserve_pool_size", SettingType.integerFrom(0))
+                    .withDefault(5)
+                    .describedAs(
+                            """
+                            Sets how many additional server connections a pool may open for clients
+                            that have waited for one second.
+                            """);
+
+    static PoolerSettings of(ClusterConfig config) {
+        SettingValues values = ClusterConfigCodec.values(config);
+        return new PoolerSettings(
+                config.pooling(),
+                values.get(POOL_SIZE),
+                values.get(MAX_CLIENTS),
+                values.get(RESERVE));
+    }
+
+    boolean enabled() {
+        return builtIn.enabled();
+    }
+
+    ClusterPoolingSettings.PoolMode mode() {
+        return builtIn.mode();
+    }
+}
