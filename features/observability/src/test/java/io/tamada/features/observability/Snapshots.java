@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns of a loop to look at.
+/// Builds snapshots of the HA loop for tests.
 public final class Snapshots {
 
     public static final Monotonic AT = new Monotonic(0);
@@ -42,7 +42,7 @@ public final class Snapshots {
         return of(leader, null, lease, rule, because, task);
     }
 
-    /// Of a store with this dynamic configuration.
+    /// The snapshot is that of a cluster with this dynamic configuration.
     public static Snapshot configured(String json, LeaderLease lease) {
         return of(
                 key("a", 5),

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// Its key contains the id of the pooler that has the client.
 ///
 /// @param ownId 0 before the first update.
-/// @param addresses of the other poolers, by their ids.
+/// @param addresses the addresses of the other poolers, by their ids.
 record CancelPeers(int ownId, SortedMap<Integer, HostPort> addresses) {
 
     static final CancelPeers NONE = new CancelPeers(0, new TreeMap<>());

@@ -37,7 +37,7 @@ final class ConnectionBudget {
                 Math.clamp((long) settings.poolSize() + settings.reserve(), 1, Integer.MAX_VALUE);
 
         // A size that suits all connected clients is safe even if they all become active at once.
-        // A pool exceeds that size only as far as it has shown the need.
+        // A pool may exceed that size only by as much as it has actually needed.
         int safe = largestSize(pools, PoolUsage::clients, budget, configured);
         int needed = largest(pools, pool -> Math.max(pool.demand(), pool.connected()));
         // A burst of new clients must not fill the server before the next round. When the server

@@ -130,7 +130,7 @@ final class PlannedPause {
             try {
                 report(send());
             } finally {
-                // Whoever waits for the summary must not wait for an attempt that has failed.
+                // A caller that waits for the summary must not wait for an attempt that has failed.
                 summary.complete("");
             }
         }

@@ -22,8 +22,8 @@ record PoolRoute(
     /// The query that each new server connection runs first. PgBouncer cannot send more than 506
     /// bytes, here and in the reset query.
     ///
-    /// A pooler whose agent has died no longer follows the leader, and must not serve writers from
-    /// a server that has become a standby.
+    /// A pooler whose agent has crashed no longer follows the leader, and must not serve writers
+    /// from a server that has become a standby.
     String connectQuery(ConnectionSlots slots) {
         String role =
                 target.primary()

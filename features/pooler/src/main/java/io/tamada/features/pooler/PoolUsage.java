@@ -10,7 +10,7 @@ import java.util.Map;
 /// @param connected server connections that have logged in, including the active ones.
 /// @param connecting server connections that are still logging in.
 /// @param cancels cancel requests that wait to be forwarded.
-/// @param longestWaitSeconds of the oldest waiting client.
+/// @param longestWaitSeconds how long the oldest waiting client has waited.
 record PoolUsage(
         String database,
         String user,

@@ -11,7 +11,8 @@ final class PoolerChecks {
 
     private PoolerChecks() {}
 
-    /// @param dataDirectory of the local member; null if the configuration is not an agent's.
+    /// @param dataDirectory the local member's data directory; null if the configuration file is
+    ///     not that of an agent.
     static void check(
             List<MemberPooler> poolers, @Nullable Path dataDirectory, Diagnosis diagnosis) {
         for (MemberPooler pooler : poolers) {

@@ -112,7 +112,8 @@ record PoolerConfig(
         if (files != null && certificate != null) {
             all.put("client_tls_cert_file", certificate);
             all.put("client_tls_key_file", certificate);
-            // Without it PgBouncer needs the system's CA certificates, which a small system lacks.
+            // Without this setting, PgBouncer needs the system's CA certificates, which a minimal
+            // system lacks.
             all.put("client_tls_ca_file", Objects.requireNonNullElse(files.caFile(), certificate));
             all.put("client_tls_protocols", files.needsVersion13() ? "tlsv1.3" : "secure");
         }

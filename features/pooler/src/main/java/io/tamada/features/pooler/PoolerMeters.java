@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// The metrics of this node's poolers; none while pooling is off.
+/// Exports the metrics of this node's poolers. There are none while pooling is off.
 final class PoolerMeters {
 
     private static final Map<String, String> HELP =

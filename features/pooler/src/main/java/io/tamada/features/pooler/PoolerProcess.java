@@ -13,7 +13,7 @@ interface PoolerProcess {
 
     boolean isRunning();
 
-    /// Returns why it does not run, or null if that is not known.
+    /// Returns why PgBouncer is not running, or null if the reason is unknown.
     @Nullable String startFailure();
 
     boolean pointsAt(Upstream server) throws IOException;
@@ -22,8 +22,8 @@ interface PoolerProcess {
     /// PgBouncer is stopped, so that clients move on to another node.
     void configure(PoolerConfig config, PoolRoute route) throws IOException;
 
-    /// Makes new transactions wait for at most `limit`. The pause ends then even if the agent has
-    /// hung or died.
+    /// Makes new transactions wait for at most `limit`. The pause ends after that time even if the
+    /// agent has hung or crashed.
     ///
     /// @param serverLives whether logins that are in progress can still succeed.
     void pause(Duration limit, boolean serverLives) throws IOException;

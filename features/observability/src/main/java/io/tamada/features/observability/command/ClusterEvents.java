@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The events of the cluster as a whole, from etcd.
+/// Reads the cluster's events from etcd, and formats them for a terminal.
 public final class ClusterEvents {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -67,7 +67,7 @@ public final class ClusterEvents {
         return plain("%s  %-16s  %s".formatted(event.time(), event.kind(), event.message()));
     }
 
-    /// Names come from outside, and must not steer a terminal.
+    /// Replaces control characters, because names come from users and must not control a terminal.
     public static String plain(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Events of several members in the order of their times, which each member takes from its own
-/// clock.
+/// Merges the journal entries of several members in chronological order. Each member takes the
+/// times from its own clock.
 final class EventRows {
 
     private static final List<String> COLUMNS =
@@ -25,8 +25,10 @@ final class EventRows {
 
     private final List<EventRow> rows = new ArrayList<>();
 
-    /// @param array a list of events in JSON.
-    /// @return false when it is none.
+    /// Adds the entries of one member.
+    ///
+    /// @param array the entries as a JSON array.
+    /// @return false if the text is not a JSON array.
     boolean add(String member, String array) {
         JsonNode events = ApiJson.parse(array);
         if (events.isArray()) {
@@ -35,14 +37,14 @@ final class EventRows {
         return events.isArray();
     }
 
-    /// @param lines each an event in JSON; what is none is left out.
+    /// Adds entries that are given as one JSON object per line. Other lines are ignored.
     void addLines(String member, List<String> lines) {
         lines.forEach(line -> add(member, "[" + line + "]"));
     }
 
-    /// What etcd has of a member that does not tell its events itself.
+    /// Adds the terms that etcd has recorded for a member whose journal is unavailable.
     ///
-    /// @return whether there is anything.
+    /// @return whether the member has any term.
     boolean addTerms(String member, List<LeaderTerm> terms) {
         boolean found = false;
         for (LeaderTerm term : terms) {
@@ -133,7 +135,9 @@ final class EventRows {
         };
     }
 
-    /// @param most the newest of all; where the format is for machines, with all that is known.
+    /// Formats the newest entries. The JSON format includes all fields of each entry.
+    ///
+    /// @param most the maximum number of entries.
     String write(OutputFormat format, int most) {
         rows.sort(Comparator.comparing(EventRow::at));
         List<EventRow> newest = rows.subList(Math.max(0, rows.size() - most), rows.size());

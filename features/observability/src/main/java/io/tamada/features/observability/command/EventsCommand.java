@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// What the members have decided, done and seen.
+/// Implements `tamada events`, which shows what the members have decided, done and observed.
 @Command(
         name = "events",
         description = "Show what the members have decided, done and seen, by time.",
@@ -182,7 +182,8 @@ public final class EventsCommand extends DcsCommand {
         }
     }
 
-    /// Null when it has told its events.
+    /// Adds the member's journal to the rows. Returns null on success, and otherwise the reason why
+    /// the journal is unavailable.
     private @Nullable String query(MemberApi api, Member member, EventRows rows) {
         MemberApi.MemberApiResponse answer =
                 api.get(member, "/events?limit=" + Math.min(lines, Journal.SHOWN));

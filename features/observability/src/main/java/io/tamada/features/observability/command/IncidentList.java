@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What the members have noticed going wrong, from their journals, in the order of time.
+/// Lists the incidents from the members' journals in chronological order.
 final class IncidentList {
 
     private static final int SHOWN = 12;
@@ -22,7 +22,7 @@ final class IncidentList {
         since = IsoTimestamp.utc(now.minus(LATELY));
     }
 
-    /// @param journal the answer to `/events`; anything else tells nothing.
+    /// @param journal the response of `GET /events`. Any other text is ignored.
     void add(String member, String journal) {
         for (JsonNode event : ApiJson.parse(journal)) {
             String time = event.path("time").asText();
@@ -37,7 +37,7 @@ final class IncidentList {
         }
     }
 
-    /// Empty when all was well.
+    /// Returns an empty text if there was no incident.
     String text() {
         return lines.isEmpty()
                 ? ""

@@ -20,7 +20,7 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 
-/// The dashboard in a terminal.
+/// Implements `tamada watch`, which shows the dashboard's overview in a terminal.
 @Command(
         name = "watch",
         description =
@@ -32,16 +32,17 @@ public final class WatchCommand extends DcsCommand {
     private static final double REDRAW_SECONDS = 0.5;
     private static final int EVENTS_SHOWN = 8;
 
-    /// Lines are cut at the window's edge while a picture is drawn.
+    /// Moves the cursor home and turns off line wrapping, so that long lines are truncated at the
+    /// edge of the window.
     private static final String BEGIN = "\u001b[H\u001b[?7l";
 
     private static final String END_OF_LINE = "\u001b[K\n";
     private static final String END = "\u001b[J\u001b[?7h";
 
-    /// The one that has answered last comes first.
+    /// The member that responded last is queried first.
     private final SequencedMap<String, Member> members = new LinkedHashMap<>();
 
-    /// They are kept while no member answers, so that they are not printed again afterwards.
+    /// The events are kept while no member responds, so that they are not printed again afterwards.
     private List<ClusterEvent> events = List.of();
 
     @Override

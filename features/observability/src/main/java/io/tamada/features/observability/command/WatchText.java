@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// One look at the cluster, for `tamada watch`.
+/// Formats one overview of the cluster for `tamada watch`.
 record WatchText(JsonNode overview, List<ClusterEvent> events) {
 
     private static final List<String> COLUMNS =
@@ -42,7 +42,8 @@ record WatchText(JsonNode overview, List<ClusterEvent> events) {
                         .collect(Collectors.joining());
     }
 
-    /// Without the figures that move all the time.
+    /// Returns the lines for output that is not a terminal. They omit the numbers that change
+    /// constantly.
     List<String> lines() {
         List<String> lines = new ArrayList<>(events.stream().map(ClusterEvents::line).toList());
         lines.add(text(overview, "sentence"));

@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Why a member leads, why the leader changed last, why nobody can be promoted.
+/// Implements `tamada why`, which explains why a member is the leader, why the leader last changed,
+/// and why no member can be promoted.
 @Command(
         name = "why",
         description =
@@ -114,8 +115,8 @@ public final class WhyCommand extends DcsCommand {
         print(why.of(name, causes.text()));
     }
 
-    /// @param responses what each member answers to `/why`.
-    /// @param unreachable why it does not, of each member that does not.
+    /// @param responses the members' responses to `GET /why`, by name.
+    /// @param unreachable the reason for each member that has not responded, by name.
     private record WhyResponses(Map<String, JsonNode> responses, Map<String, String> unreachable) {
 
         void query(MemberApi api, List<Member> members) {

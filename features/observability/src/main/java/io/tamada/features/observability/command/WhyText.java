@@ -20,10 +20,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Why things are as they are, in sentences.
+/// Composes the output of `tamada why`.
 ///
-/// @param responses what each member answers to `/why`.
-/// @param unreachable why it does not, of each member that does not.
+/// @param responses the members' responses to `GET /why`, by name.
+/// @param unreachable the reason for each member that has not responded, by name.
 /// @param withoutEtcd whether the members are those that the local agent has recorded.
 record WhyText(
         String scope,
@@ -33,7 +33,7 @@ record WhyText(
         Map<String, String> unreachable,
         boolean withoutEtcd) {
 
-    /// The rules by which a standby takes the lead: a promotion follows.
+    /// The rules by which a standby acquires the leader lock. A promotion follows each of them.
     private static final Set<String> PROMOTING =
             Set.of(RuleId.RACE_WON_BY_RIGHT.code(), RuleId.REQUESTED_TAKES_OVER.code());
 
@@ -49,8 +49,8 @@ record WhyText(
         this(scope, view, terms, responses, unreachable, /* withoutEtcd= */ false);
     }
 
-    /// @param only the member that is asked about; null for the cluster.
-    /// @param causes as [IncidentList] tells them.
+    /// @param only the member to explain; null for the whole cluster.
+    /// @param causes the text of the [IncidentList].
     String of(@Nullable String only, String causes) {
         StringBuilder text = new StringBuilder();
         if (only == null) {
@@ -199,7 +199,8 @@ record WhyText(
                 : "That ended at %s%s".formatted(ended.at(), cause(ended));
     }
 
-    /// Promotions of this term besides the one that it began with: each was an outage of writes.
+    /// Describes the promotions in this term other than the initial one. Each of them interrupted
+    /// writes.
     private void promotedAgain(StringBuilder text, LeaderTerm term) {
         boolean beganByPromotion =
                 PROMOTING.contains(term.began().rule())
@@ -225,7 +226,7 @@ record WhyText(
         }
     }
 
-    /// The cause, to be appended to a clause.
+    /// Returns the cause in a form that can be appended to a clause.
     private static String cause(LeaderTerm.Transition transition) {
         String rule = transition.rule().equals(TermCauses.LEASE) ? "" : " by " + transition.rule();
         return rule + ": " + LeaderHistory.reason(transition);

@@ -30,22 +30,24 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the events between what was told and what is. A trouble has to last before it is news:
-/// every switchover has a few seconds of it.
+/// Derives events from the differences between the [PublishedState] and the current state of the
+/// cluster. A problem is reported only if it persists, because every switchover causes problems for
+/// a few seconds.
 final class ClusterChangeDetector {
 
     static final Duration LASTING = Duration.ofSeconds(10);
     static final Duration REMOVED_AFTER = Duration.ofMinutes(30);
 
-    /// A former leader that lives writes why it has stepped down while its successor is promoted.
+    /// A former leader that is still running records why it stepped down while its successor is
+    /// being promoted.
     private static final Duration REASON_AWAITED = Duration.ofSeconds(2);
 
-    /// More than a WAL segment, whose switch is no lag.
+    /// This exceeds the size of a WAL segment, so that a segment switch is not reported as lag.
     private static final long MIN_LAG_BYTES = 32L << 20;
 
-    /// What etcd knows of the causes; asked only when something has happened.
+    /// Reads the causes of changes from etcd. It is called only when something has changed.
     interface StoredCauseLookup {
-        /// Why the term of this epoch has ended; null when its leader could not say.
+        /// Returns why the term of this epoch ended, or null if its leader could not record that.
         LeaderTerm.@Nullable Transition endOf(long epoch);
 
         @Nullable ConfigChange lastConfigChange();
@@ -60,7 +62,7 @@ final class ClusterChangeDetector {
         this.causes = causes;
     }
 
-    /// @return an equal log when nothing has happened.
+    /// Returns the log with the new events added, or an equal log if nothing has changed.
     EventLog apply(EventLog log, Snapshot snapshot, Takeover takeover, Instant at) {
         ClusterView view = snapshot.view();
         if (view == null
@@ -80,7 +82,7 @@ final class ClusterChangeDetector {
                 : log.withTold(look.published.withRevision(view.revision())).plus(look.events, at);
     }
 
-    /// This member does not look for a while.
+    /// Resets the timers of all problems, because this member is not recording changes now.
     void forget() {
         unhealthySince.clear();
     }
@@ -107,7 +109,7 @@ final class ClusterChangeDetector {
                             unhealthySince.computeIfAbsent(problem, _ -> snapshot.at()).plus(time));
         }
 
-        /// @return false in the middle of a change of leader.
+        /// Records a change of leader. Returns false while the change is still in progress.
         boolean leader(Takeover takeover) {
             LeaderKey key = view.leader();
             if (key == null) {
@@ -249,7 +251,7 @@ final class ClusterChangeDetector {
             published = published.withMembers(all);
         }
 
-        /// Null for a member that is gone for good.
+        /// Returns the member's health, or null if the member has been removed permanently.
         private PublishedState.@Nullable RecordedHealth health(
                 String name, PublishedState.RecordedHealth before) {
             Member member = view.member(name);

@@ -4,12 +4,12 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 
-/// The cluster as its events have described it so far. Whoever speaks next goes on from here, so
-/// that no change is lost with the member that saw it.
+/// The state of the cluster that its events have described so far. The next member that records
+/// events continues from this state, so that no change is lost when a member fails.
 ///
-/// @param revision of the store, when this was seen.
-/// @param leader the last one, also while nobody leads; empty before the first.
-/// @param epoch of that leader's key.
+/// @param revision the revision of etcd at which this state was observed.
+/// @param leader the latest leader, also while the cluster has none; empty before the first leader.
+/// @param epoch the epoch of that leader's key.
 /// @param synchronous the standbys that commits wait for.
 /// @param config a hash of the dynamic configuration.
 @RecordBuilder

@@ -15,13 +15,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The last change of leader as this member has seen it, on its own monotonic clock.
+/// The latest change of leader as this member has observed it. Each instant is measured on the
+/// monotonic clock of this member, and is null until it has been reached.
 ///
-/// @param vacant when it found the leader key gone; null before that, as with the instants after
-///     it.
-/// @param askedOf the leader of whom a switchover was last asked; null once it leads on.
-/// @param wonBy the rule by which it took the key.
-/// @param open when its server could first acknowledge a client's write.
+/// @param vacant when this member found that the leader key was gone.
+/// @param askedOf the leader that was last requested to switch over; null if it has remained the
+///     leader.
+/// @param wonBy the rule by which this member acquired the leader key.
+/// @param open when this member's server could first acknowledge a client's write.
 @RecordBuilder
 record Takeover(
         @Nullable Monotonic vacant,
@@ -55,8 +56,8 @@ record Takeover(
         return next.withAskedOf(leadsOn ? null : askedOf);
     }
 
-    /// The last cycle without a leader has won, unless the answer of etcd to an earlier one was
-    /// lost.
+    /// The last cycle without a leader is the one that acquired the key, unless etcd's response to
+    /// an earlier attempt was lost.
     private Takeover raced(Snapshot snapshot) {
         RuleId rule = snapshot.decision().rule();
         return with().vacant(vacant == null ? snapshot.viewAt() : vacant)
@@ -72,7 +73,8 @@ record Takeover(
                 .build();
     }
 
-    /// In strict mode the first commit waits until a standby has followed.
+    /// In strict synchronous mode, the first commit waits until a standby is streaming from the new
+    /// primary.
     private static boolean acknowledges(ServerStatus status) {
         long confirming =
                 status.replication().stream()
@@ -82,9 +84,10 @@ record Takeover(
                 && confirming >= StandbyNames.parse(status.synchronous().standbyNames()).count();
     }
 
-    /// Nobody sees the instant of a death. `detect` counts from the last renewal of the lease.
+    /// Returns the duration of each phase in milliseconds. The exact time of a failure is unknown,
+    /// so the phase `detect` is counted from the last renewal of the lease.
     ///
-    /// @param ranOut whether the lease ended by itself; otherwise nothing had to be detected.
+    /// @param ranOut whether the lease expired. Otherwise there is no phase `detect`.
     Map<String, Long> phases(Duration ttl, boolean ranOut) {
         Map<String, Long> phases = new LinkedHashMap<>();
         if (vacant == null || won == null || promoted == null) {

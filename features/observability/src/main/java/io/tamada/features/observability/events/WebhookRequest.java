@@ -24,14 +24,14 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// One event on its way to one receiver: CloudEvents 1.0 or Slack's form, signed by Standard
-/// Webhooks.
+/// Sends one event to one receiver, in the format of CloudEvents 1.0 or of Slack. The signature
+/// follows the Standard Webhooks specification.
 final class WebhookRequest {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// Of clouds whose metadata service has no link-local address.
+    /// The addresses of cloud metadata services that are not link-local.
     private static final List<InetAddress> METADATA =
             Stream.of(
                             "fd00:ec2::254",

@@ -79,7 +79,7 @@ record WebhookResult(DeliveryStatus kind, String detail, Duration retryAfter) {
                 Math.clamp((long) Math.ceil(seconds), 0, MAX_RETRY_AFTER.toSeconds()));
     }
 
-    /// Whether only the fate of other events can show if this event is at fault.
+    /// Whether only the results of other events can show if this event is at fault.
     boolean isAmbiguous() {
         return kind == DeliveryStatus.REJECTED || kind == DeliveryStatus.SERVER_ERROR;
     }

@@ -28,7 +28,7 @@ final class LiveMembers {
         this.poll = new BackgroundPoll<>(clock, executor, POLL_INTERVAL, MAX_AGE);
     }
 
-    /// The last answers, by name. The next round begins in the background.
+    /// Returns the latest responses by member name, and starts the next poll in the background.
     Map<String, WebRequests.WebResult> latest(List<Member> members) {
         return Objects.requireNonNullElse(poll.latest(() -> query(members)), Map.of());
     }

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The metrics that Micrometer keeps. Those whose names are given, by Patroni or by a release, are
-/// written by `MetricsDocument`: Micrometer would change some.
+/// Registers and updates the metrics of the observability feature. The metrics of Patroni and of
+/// the HA loop are written by `MetricsDocument`.
 ///
 /// Every counter is exported before its first event, because `increase()` in Prometheus cannot see
 /// the event with which a series begins.

@@ -253,7 +253,7 @@ final class Overview {
                 : "Nobody leads.";
     }
 
-    /// What follows if a leader that has a problem does not recover.
+    /// Describes the consequence if a leader that has a problem does not recover.
     private String outlook() {
         List<String> candidates = detector.candidates();
         if (snapshot.config().pause()) {

@@ -111,7 +111,7 @@ class WhyTextTest {
         return new WhyText("demo", view, List.of(terms), Map.of(), Map.of()).of(null, "");
     }
 
-    /// It answers every path that it does not know with 503, however well it is.
+    /// Patroni answers every unknown path with status 503, even if the member is healthy.
     @Test
     void ofAPatroniTheStoreTellsWhetherItMayLead() {
         assertThat(nextToB(C)).contains("  c: nothing in etcd speaks against it");

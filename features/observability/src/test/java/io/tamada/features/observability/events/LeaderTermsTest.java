@@ -132,7 +132,7 @@ class LeaderTermsTest {
         LeaderLease lost = new LeaderLease.HeldByOther(new MemberName("b"));
         store.epoch = 80;
         turn(a, "b", lost, RuleId.DEPOSED_PRIMARY_STOPS);
-        // The guard's keeper has come back a moment after the loop has.
+        // The agent learns of the guard's action shortly after the HA loop has resumed.
         a.guardFired(NOON.plusSeconds(25));
         turn(a, "b", lost, RuleId.FOLLOWING);
         assertThat(store.all().getFirst().ended())
@@ -201,7 +201,7 @@ class LeaderTermsTest {
         }
         assertThat(all).hasSize(LeaderTerms.KEPT);
         assertThat(all.getLast().epoch()).isEqualTo(60);
-        // A later life of the same agent, which took back the key of the one before.
+        // A later run of the same agent has adopted the key of the previous run.
         List<LeaderTerm> again = LeaderTerms.with(all, term("a", 60, "adopted"));
         assertThat(again.getLast().began().message()).isEqualTo("began 60");
         // The end of an earlier term is written late.

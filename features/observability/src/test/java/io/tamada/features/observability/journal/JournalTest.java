@@ -97,7 +97,7 @@ class JournalTest {
         assertThat(journal.latest(1_000)).hasSize(Journal.SHOWN);
         disk.countDown();
         writer.join();
-        // The number of lines lost stands where the first line after them stands.
+        // The number of lost lines is recorded at the position of the gap.
         assertThat(written).hasSize(1_002);
         assertThat(written.get(1)).contains("\"kind\":\"lost\",\"lines\":500");
     }
