@@ -27,7 +27,7 @@ class MovedLoggerTargetsTest {
                             .toList();
         }
 
-        assertThat(paths).contains("io/tamada/postgres.copy.PgRewind");
+        assertThat(paths).contains("io/tamada/postgres/copy/PgRewind");
         assertThat(paths)
                 .filteredOn(
                         path ->
