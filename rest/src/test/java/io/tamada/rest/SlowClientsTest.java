@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class SlowClientsTest {
 
     private static final Duration LONG = Duration.ofMinutes(10);
+    private static final int LARGEST_BODY_BYTES = 1 << 20;
 
     private final ApiFixture world = new ApiFixture().primary();
     private final List<AutoCloseable> clients = new ArrayList<>();
@@ -124,6 +125,46 @@ class SlowClientsTest {
             assertThat(response.body()).contains("within 1 s");
             assertThat(slow.isClosedByServer()).isTrue();
         }
+    }
+
+    /// Announces a body of the largest accepted size.
+    private RawClient announceLargeBody(int port, int expectedStatus) throws IOException {
+        RawClient client = new RawClient(port);
+        clients.add(client);
+        client.send(
+                "POST /reload HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n"
+                        .formatted(LARGEST_BODY_BYTES));
+        assertThat(client.response("POST").status()).isEqualTo(expectedStatus);
+        return client;
+    }
+
+    @Test
+    void largeBodiesShareALimitThatDoesNotApplyToSmallOnes() throws IOException {
+        int port = start(new ConnectionLimits(100, LONG, LONG, LONG));
+        RawClient finishing = announceLargeBody(port, 100);
+        RawClient leaving = announceLargeBody(port, 100);
+        announceLargeBody(port, 100);
+        announceLargeBody(port, 100);
+
+        announceLargeBody(port, 503);
+        try (RawClient chunked = new RawClient(port)) {
+            chunked.send(
+                    "POST /reload HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n4000\r\n"
+                            + " ".repeat(0x4000));
+            assertThat(chunked.response("POST").body()).contains("limit of 4194304 bytes");
+        }
+        assertThat(RawClient.command(port, "POST", "/reload", "{}").status()).isEqualTo(202);
+
+        finishing.send(" ".repeat(LARGEST_BODY_BYTES));
+        assertThat(finishing.response("POST").status()).isEqualTo(202);
+        announceLargeBody(port, 100);
+
+        leaving.closeOutput();
+        assertThat(leaving.isClosedByServer()).isTrue();
+        // The event loop has removed the closed connection when it answers a new one.
+        assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
+        announceLargeBody(port, 100);
+        announceLargeBody(port, 503);
     }
 
     @Test

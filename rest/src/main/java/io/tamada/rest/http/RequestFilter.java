@@ -72,6 +72,7 @@ final class RequestFilter extends ChannelDuplexHandler {
     private final ReadApi api;
     private final Supplier<RestServerSettings> settings;
     private final Connection connection;
+    private final BodyMemory.BodyReservation bodyMemory;
 
     /// The messages of pipelined requests, which wait because responses must be sent in order.
     private final Queue<Object> pipelined = new ArrayDeque<>();
@@ -85,10 +86,15 @@ final class RequestFilter extends ChannelDuplexHandler {
     private boolean closing;
     private boolean readDeferred;
 
-    RequestFilter(ReadApi api, Supplier<RestServerSettings> settings, Connection connection) {
+    RequestFilter(
+            ReadApi api,
+            Supplier<RestServerSettings> settings,
+            Connection connection,
+            BodyMemory.BodyReservation bodyMemory) {
         this.api = api;
         this.settings = settings;
         this.connection = connection;
+        this.bodyMemory = bodyMemory;
     }
 
     @Override
@@ -162,6 +168,8 @@ final class RequestFilter extends ChannelDuplexHandler {
                     Unpooled.EMPTY_BUFFER);
         } else if (HttpUtil.getContentLength(request, 0L) > HttpServer.MAXIMUM_REQUEST_BYTES) {
             refuse(context, request, tooLarge());
+        } else if (!bodyMemory.growTo(HttpUtil.getContentLength(request, 0L))) {
+            refuse(context, request, bodyMemoryExhausted());
         } else {
             incomplete =
                     new IncompleteCommand(
@@ -188,6 +196,8 @@ final class RequestFilter extends ChannelDuplexHandler {
             refuse(context, command.request().head(), malformed(content.decoderResult()));
         } else if (command.body().readableBytes() + length > HttpServer.MAXIMUM_REQUEST_BYTES) {
             refuse(context, command.request().head(), tooLarge());
+        } else if (!bodyMemory.growTo(command.body().readableBytes() + length)) {
+            refuse(context, command.request().head(), bodyMemoryExhausted());
         } else {
             command.body().writeBytes(content.content());
             if (content instanceof LastHttpContent) {
@@ -272,6 +282,14 @@ final class RequestFilter extends ChannelDuplexHandler {
                 "the body is larger than %d bytes".formatted(HttpServer.MAXIMUM_REQUEST_BYTES));
     }
 
+    private static Problem bodyMemoryExhausted() {
+        return Problem.of(
+                503,
+                "busy",
+                "The bodies of concurrent requests exceed the limit of %d bytes. Retry later."
+                        .formatted(BodyMemory.LIMIT_BYTES));
+    }
+
     private static Problem malformed(DecoderResult result) {
         return switch (result.cause()) {
             case TooLongHttpLineException _ ->
@@ -286,6 +304,7 @@ final class RequestFilter extends ChannelDuplexHandler {
     /// Responds to a request that is still being sent, and closes the connection.
     private void refuse(ChannelHandlerContext context, HttpRequest request, Problem problem) {
         closing = true;
+        discardBody();
         var _ = context.writeAndFlush(frame(request, response(Errors.of(request.uri(), problem))));
         if (context.channel() instanceof DuplexChannel channel) {
             var _ = channel.shutdownOutput();
@@ -398,6 +417,7 @@ final class RequestFilter extends ChannelDuplexHandler {
 
     private void finish(ChannelHandlerContext context) {
         running = null;
+        bodyMemory.release();
         context.flush();
         context.executor().execute(() -> resume(context));
     }
@@ -448,9 +468,15 @@ final class RequestFilter extends ChannelDuplexHandler {
         closing = true;
         pipelined.forEach(ReferenceCountUtil::release);
         pipelined.clear();
+        discardBody();
+    }
+
+    private void discardBody() {
         if (incomplete != null) {
             incomplete.body().release();
+            incomplete = null;
         }
+        bodyMemory.release();
     }
 
     @Override

@@ -25,12 +25,12 @@ final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustom
     @Override
     public NettyServerCustomizer.Registry onCreated(
             BeanCreatedEvent<NettyServerCustomizer.Registry> event) {
-        event.getBean().register(new Customizer(parts, null));
+        event.getBean().register(new Customizer(parts, new BodyMemory(), null));
         return event.getBean();
     }
 
     /// @param channel null for the one that stands for the whole server.
-    private record Customizer(ServerParts parts, @Nullable Channel channel)
+    private record Customizer(ServerParts parts, BodyMemory bodies, @Nullable Channel channel)
             implements NettyServerCustomizer {
 
         @Override
@@ -42,7 +42,7 @@ final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustom
                                 NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT),
                                 parts.sharesPort());
             }
-            return new Customizer(parts, role == ChannelRole.CONNECTION ? special : null);
+            return new Customizer(parts, bodies, role == ChannelRole.CONNECTION ? special : null);
         }
 
         @Override
@@ -60,8 +60,9 @@ final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustom
             pipeline.addFirst("connection", connection);
             pipeline.addAfter(
                     ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
-                    "gate",
-                    new RequestFilter(parts.api(), parts.settings(), connection));
+                    "request-filter",
+                    new RequestFilter(
+                            parts.api(), parts.settings(), connection, bodies.newReservation()));
         }
     }
 }
