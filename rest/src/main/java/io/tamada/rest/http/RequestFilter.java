@@ -63,7 +63,7 @@ final class RequestFilter extends ChannelDuplexHandler {
     private static final DefaultHttpHeadersFactory TRUSTED_HEADERS =
             DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
-    /// The event that tells the gate that the client takes too long to send its request.
+    /// The event that tells this filter that the client takes too long to send its request.
     record RequestTimeout(Duration limit) {}
 
     /// A command whose body is still arriving.

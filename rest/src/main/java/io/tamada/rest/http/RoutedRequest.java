@@ -85,7 +85,7 @@ record RoutedRequest(HttpRequest head, RequestTarget target, Channel channel) {
                         "application/json;charset="
                                 + HttpUtil.getCharset(head, StandardCharsets.UTF_8).name());
         if (isRead()) {
-            // The gate frames the response to a read, and ignores the body of the request.
+            // RequestFilter frames the response to a read, and ignores the body of the request.
             headers.remove(HttpHeaderNames.CONNECTION)
                     .remove(HttpHeaderNames.ACCEPT_ENCODING)
                     .remove(HttpHeaderNames.CONTENT_ENCODING)

@@ -11,8 +11,8 @@ import jakarta.inject.Singleton;
 import java.net.StandardSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/// Puts our gate into every connection of the HTTP server: the bounds next to the socket, TLS
-/// behind them, and the gate behind the HTTP codec, before the routes.
+/// Adds the agent's handlers to every connection of the HTTP server. [Connection] and TLS come
+/// before the HTTP codec, and [RequestFilter] comes between the codec and Micronaut's router.
 @Singleton
 final class ServerPipeline implements BeanCreatedEventListener<NettyServerCustomizer.Registry> {
 
