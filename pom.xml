@@ -35,6 +35,8 @@
     <revision>0.1.0</revision>
     <!-- Whether two test classes run at a time. Not where tests bring up whole clusters. -->
     <tests.side.by.side>false</tests.side.by.side>
+    <!-- Short test runs end before the optimizing compiler has paid for itself. -->
+    <tests.jit.level>1</tests.jit.level>
     <maven.compiler.source>25</maven.compiler.source>
     <maven.compiler.target>25</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -284,7 +286,7 @@
                 junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
               </configurationParameters>
             </properties>
-            <argLine>-XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
+            <argLine>-XX:TieredStopAtLevel=${tests.jit.level} -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
           </configuration>
         </plugin>
         <plugin>

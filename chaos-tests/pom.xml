@@ -12,6 +12,8 @@
   <name>Tamada :: chaos-tests</name>
 
   <properties>
+    <!-- The simulator runs long enough to need the optimizing compiler. -->
+    <tests.jit.level>4</tests.jit.level>
     <!-- The simulator's coroutines stand on a package that java.base does not export, and
          javac takes no further exports under a fixed release (docs/adr/0005). -->
     <maven.compiler.release/>

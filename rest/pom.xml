@@ -45,6 +45,13 @@
       <groupId>io.micronaut.openapi</groupId>
       <artifactId>micronaut-openapi-annotations</artifactId>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Its own exclusions would otherwise hide libraries that the HTTP server needs. -->
+          <groupId>io.micronaut</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.swagger.core.v3</groupId>

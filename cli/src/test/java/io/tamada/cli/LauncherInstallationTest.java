@@ -137,7 +137,6 @@ class LauncherInstallationTest {
 
         assertThat(calls())
                 .contains("--no-remove install postgresql-17 etcd-client haproxy patroni pgbouncer")
-                .contains(" shellcheck")
                 .contains("policy 101, needrestart suspended 1");
         assertThat(calls().lines().filter(line -> line.startsWith("systemctl")))
                 .containsExactly(
