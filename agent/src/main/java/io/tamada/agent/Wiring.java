@@ -79,6 +79,8 @@ public final class Wiring {
     /// written twice during a leader change, which does not wait for it.
     private static final Duration RECORD_WAKE_DELAY = Duration.ofMillis(200);
 
+    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(5);
+
     private final AgentSettings settings;
     private final @Nullable NodeServices node;
     private final Systemd manager = new Systemd(System.getenv());
@@ -308,6 +310,7 @@ public final class Wiring {
         }
         watch(etcd);
         fences.start();
+        warmUp(peers, profile);
         features.publish(new AgentEvent.LoopStarted(etcd::unreachable, etcd::raftTerm));
         try {
             Action.Exit exit = new LoopThread(cycles, shared.waker, () -> endBy(name)).run();
@@ -332,6 +335,16 @@ public final class Wiring {
             release.close();
             fences.close();
         }
+    }
+
+    /// Requests this member's own status once. The first request loads classes on both sides, and
+    /// during a leader election the members wait only a fraction of a second for each other.
+    private void warmUp(HttpPeerProbe peers, MemberProfile profile) {
+        List<Member> self = List.of(Member.at(settings.name(), profile.apiUrl()));
+        Thread.ofPlatform()
+                .daemon()
+                .name("warm-up")
+                .start(() -> peers.query(self, WARM_UP_TIMEOUT));
     }
 
     private ClusterStore store(EtcdConnection etcd, NameCheck name) {

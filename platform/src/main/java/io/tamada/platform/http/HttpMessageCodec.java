@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -41,6 +42,17 @@ final class HttpMessageCodec implements AutoCloseable {
     /// @param bodyLimitBytes see [WebClient#bodyLimitBytes].
     HttpMessageCodec(int bodyLimitBytes) {
         this.bodyLimitBytes = bodyLimitBytes;
+    }
+
+    /// Loads and initializes Netty's classes, which can take longer than a request's timeout.
+    static void preload() {
+        byte[] response = "HTTP/1.1 204 No Content\r\n\r\n".getBytes(StandardCharsets.UTF_8);
+        try (HttpMessageCodec codec = new HttpMessageCodec(0)) {
+            var _ = codec.encode(WebRequest.of("GET", "", null), "/");
+            var _ = codec.decode(response, response.length);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     /// @param target the second word of the request line.

@@ -71,14 +71,15 @@ public final class PeerRound {
             PeerRequest request,
             Duration timeout,
             ResponseParser<T> reading) {
+        // The first use of this class loads the codec, which must not consume the timeout.
+        WebClient defaults = WebClient.DEFAULT;
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         SSLContext context =
                 tls != null && targets.stream().anyMatch(PeerTarget::isSecure)
                         ? tlsContext(tls)
                         : null;
         WebClient client =
-                WebClient.DEFAULT
-                        .with()
+                defaults.with()
                         .tls(context)
                         .verifiesHostName(tls == null)
                         .bodyLimitBytes(BODY_LIMIT_BYTES)

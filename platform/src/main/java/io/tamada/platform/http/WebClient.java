@@ -41,6 +41,10 @@ public record WebClient(
 
     public static final WebClient DEFAULT = new WebClient(null, true, null, 16 << 20, null);
 
+    static {
+        HttpMessageCodec.preload();
+    }
+
     /// Sends a request and waits for the response.
     ///
     /// The request runs on a thread of its own, because neither a timeout nor an interrupt can stop
