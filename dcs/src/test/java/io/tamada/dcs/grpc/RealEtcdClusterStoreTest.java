@@ -8,9 +8,11 @@ import io.tamada.dcs.kv.EtcdKv;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /// The contract over one real etcd.
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 final class RealEtcdClusterStoreTest extends ClusterStoreContract {
 
     private static EtcdServer server;
