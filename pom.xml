@@ -168,7 +168,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- jetcd's wire API only; its client is left out, see docs/adr/0003. -->
+        <!-- jetcd's wire API only; its client is left out, see docs/internals/adr/0003. -->
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-grpc</artifactId>
         <version>${jetcd.version}</version>

@@ -15,7 +15,7 @@
     <!-- The simulator runs long enough to need the optimizing compiler. -->
     <tests.jit.level>4</tests.jit.level>
     <!-- The simulator's coroutines stand on a package that java.base does not export, and
-         javac takes no further exports under a fixed release (docs/adr/0005). -->
+         javac takes no further exports under a fixed release (docs/internals/adr/0005). -->
     <maven.compiler.release/>
     <maven.compiler.source>25</maven.compiler.source>
     <maven.compiler.target>25</maven.compiler.target>

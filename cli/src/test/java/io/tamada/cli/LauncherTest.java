@@ -201,7 +201,7 @@ class LauncherTest {
                 .contains("./tamada test")
                 .contains("./tamada agent CONFIG.yml")
                 .contains("After ./tamada build, this help lists them all")
-                .contains("docs/operations/cli.md");
+                .contains("docs/reference/command-line.md");
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Generates `docs/operations/settings.md` from the settings schema. The test is in this module
+/// Generates `docs/reference/settings.md` from the settings schema. The test is in this module
 /// because all features are on its class path. To update the page, run:
 ///
 ///     ./tamada test SettingsDocumentTest -Dtamada.settings.write=true
@@ -80,7 +80,7 @@ class SettingsDocumentTest {
 
     @Test
     void theReferencePageIsUpToDate() throws IOException {
-        Path page = root().resolve("docs/operations/settings.md");
+        Path page = root().resolve("docs/reference/settings.md");
         String wanted =
                 INTRODUCTION
                         + NODE_FILE

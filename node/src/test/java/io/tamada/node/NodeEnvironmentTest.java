@@ -115,7 +115,7 @@ class NodeEnvironmentTest {
     @Test
     void whatTheManualCallsTheDefaultMayBeWritten() throws Exception {
         Map<String, String> written = new TreeMap<>(LEAST);
-        for (String line : Files.readAllLines(Path.of("../docs/operations/node.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/how-to/containers.md"))) {
             String[] cells = line.split("\\s*\\|\\s*", -1);
             if (cells.length == 5 && cells[1].startsWith("`")) {
                 String[] names = cells[1].split(", ", -1);

@@ -47,7 +47,7 @@ class DocumentationTest {
             for (String page : found(MENTION, Files.readString(source), 0)) {
                 Path folder = Objects.requireNonNull(ROOT.resolve(page).getParent());
                 String name = ROOT.resolve(page).getFileName().toString();
-                boolean decision = page.matches("docs/adr/\\d{4}");
+                boolean decision = page.matches("docs/internals/adr/\\d{4}");
                 if (!Files.exists(ROOT.resolve(page)) && !(decision && begins(folder, name))) {
                     missing.add(ROOT.relativize(source) + ": " + page);
                 }
@@ -78,7 +78,7 @@ class DocumentationTest {
     }
 
     private static String map() throws IOException {
-        return Files.readString(ROOT.resolve("docs/architecture.md"));
+        return Files.readString(ROOT.resolve("docs/internals/architecture.md"));
     }
 
     private static boolean isAt(String path, String name) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The procedures of docs/operations/replace-nodes.md, under a writer, with synchronous
+/// The procedures of docs/how-to/nodes.md, under a writer, with synchronous
 /// replication.
 @Tag("slow")
 class NodeReplacementTest {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The way through pg_upgrade in docs/operations/upgrade.md, step by step. It takes the same major
+/// The way through pg_upgrade in docs/how-to/upgrade.md, step by step. It takes the same major
 /// version for the new one, which pg_upgrade treats like any other.
 @Thorough
 class UpgradeTest {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The short life of a cluster on every version of PostgreSQL that is installed, or that
 /// `micromamba` can get, with the etcd and the HAProxy of this machine: `./tamada test --versions`.
-/// Each life ends with its line for docs/versions.md. `-Dtamada.versions=17,18` chooses.
+/// Each life ends with its line for docs/reference/versions.md. `-Dtamada.versions=17,18` chooses.
 @EnabledIfSystemProperty(named = "tamada.versions", matches = ".+")
 class VersionsTest {
 

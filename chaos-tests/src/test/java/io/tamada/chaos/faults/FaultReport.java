@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// The table of figures of one run, and that of docs/faults.md, which has the last run of each row
+/// The table of figures of one run, and that of docs/internals/fault-injection.md, which has the last run of each row
 /// and variant.
 final class FaultReport {
 

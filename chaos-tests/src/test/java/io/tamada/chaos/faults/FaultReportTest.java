@@ -14,7 +14,7 @@ class FaultReportTest {
         String page = Files.readString(Results.PAGE);
         assertThat(FaultReport.updated(page, List.of()))
                 .as(
-                        "docs/faults.md, section Figures; a run with -Dtamada.faults.write=true mends it")
+                        "docs/internals/fault-injection.md, section Figures; a run with -Dtamada.faults.write=true mends it")
                 .isEqualTo(page);
     }
 

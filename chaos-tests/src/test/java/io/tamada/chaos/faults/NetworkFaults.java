@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Faults of the network between single nodes and etcd, by whatever this machine has for it
-/// (docs/adr/0013). Both ways of doing it pass the same contract test.
+/// (docs/internals/adr/0013). Both ways of doing it pass the same contract test.
 public interface NetworkFaults extends EtcdRoute, AutoCloseable {
 
     /// Seen from the node.

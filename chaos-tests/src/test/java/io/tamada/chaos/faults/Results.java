@@ -10,11 +10,11 @@ import java.util.List;
 
 /// The results of one run. The run's report is written anew after each repeat, so that a run of
 /// hours that is broken off has one, too. With `-Dtamada.faults.write=true` the rows that were run
-/// also get their new figures in docs/faults.md.
+/// also get their new figures in docs/internals/fault-injection.md.
 final class Results {
 
     static final Path REPORT = Path.of("target/faults/report.md").toAbsolutePath();
-    static final Path PAGE = AgentProgram.launcher().resolveSibling("docs/faults.md");
+    static final Path PAGE = AgentProgram.launcher().resolveSibling("docs/internals/fault-injection.md");
 
     private final List<RepeatResult> all = new ArrayList<>();
 

@@ -17,7 +17,7 @@ import java.util.List;
 final class Rows {
 
     /// The one exception to the rule of the single writer: guard and server were frozen together
-    /// (docs/adr/0007).
+    /// (docs/internals/adr/0007).
     private static final Duration AFTER_THAW = Duration.ofMillis(100);
 
     /// Values of `synchronous_mode`, as in YAML.

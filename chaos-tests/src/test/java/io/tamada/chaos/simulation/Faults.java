@@ -209,7 +209,7 @@ final class Faults {
                             // A snapshot of a history that was itself given up would take the
                             // store forward, to where nobody has been; and who has seen nothing
                             // since the snapshot, or not who leads now, cannot tell
-                            // (docs/adr/0014)
+                            // (docs/internals/adr/0014)
                             if (world.etcdRestores() == restores
                                     && world.hasEveryoneSeenMoreThan(snapshot.revision())) {
                                 world.restoreEtcd(snapshot);

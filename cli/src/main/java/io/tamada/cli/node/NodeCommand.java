@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
             "",
             "Example: APP_NAME=my-postgres POSTGRES_SUPERUSER_PASSWORD_FILE=/run/secrets/a \\",
             "  POSTGRES_REPLICATION_PASSWORD_FILE=/run/secrets/b tamada node",
-            "All variables: docs/operations/node.md"
+            "All variables: docs/how-to/containers.md"
         })
 public final class NodeCommand implements Callable<Integer> {
 

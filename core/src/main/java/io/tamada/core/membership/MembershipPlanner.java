@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Facts in, one change out: what whoever has the turn does about the membership of etcd
-/// (docs/adr/0015). The first rule that has something to do decides.
+/// (docs/internals/adr/0015). The first rule that has something to do decides.
 public final class MembershipPlanner {
 
     /// Between two removals without the node's own word.

@@ -1,7 +1,7 @@
 package io.tamada.core.membership;
 
 /// The rules of membership. The code is an interface, as that of the other rules is; a number is
-/// never reused. The hundreds name the rule of discovery (D1 to D8, docs/adr/0015) behind it.
+/// never reused. The hundreds name the rule of discovery (D1 to D8, docs/internals/adr/0015) behind it.
 public enum MembershipRule {
     // D0: nothing to do.
     STEADY("D010", "no change of the etcd membership is planned"),

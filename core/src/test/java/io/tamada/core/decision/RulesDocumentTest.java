@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// `docs/rules.md` is written from `RuleId` and `MembershipRule`. To write it anew:
+/// `docs/reference/rules.md` is written from `RuleId` and `MembershipRule`. To write it anew:
 ///
 ///     ./tamada test RulesDocumentTest -Dtamada.rules.write=true
 class RulesDocumentTest {
@@ -17,7 +17,7 @@ class RulesDocumentTest {
 
     @Test
     void theListOfRulesInTheDocumentationIsUpToDate() throws IOException {
-        Path document = root().resolve("docs/rules.md");
+        Path document = root().resolve("docs/reference/rules.md");
         String wanted = document();
         if (Boolean.getBoolean(WRITE)) {
             Files.createDirectories(document.getParent());

@@ -2,7 +2,7 @@ package io.tamada.chaos.cluster.comparison;
 
 import java.util.regex.Pattern;
 
-/// A difference that is meant to be, and is listed in docs/patroni-differences.md.
+/// A difference that is meant to be, and is listed in docs/reference/patroni-differences.md.
 ///
 /// @param row how its row there begins.
 /// @param against the Patroni it is seen beside.

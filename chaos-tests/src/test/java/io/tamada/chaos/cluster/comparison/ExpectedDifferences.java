@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// The one list of differences that are meant to be, each under the beginning of its row in
-/// docs/patroni-differences.md.
+/// docs/reference/patroni-differences.md.
 final class ExpectedDifferences {
 
     private static final String ANY_STEP = ".*";

@@ -59,7 +59,7 @@ class PatroniComparisonTest {
 
     @Test
     void everyExpectedDifferenceHasARowInTheDocumentation() throws IOException {
-        Path file = AgentProgram.launcher().resolveSibling("docs/patroni-differences.md");
+        Path file = AgentProgram.launcher().resolveSibling("docs/reference/patroni-differences.md");
         List<String> rows = Files.readAllLines(file);
         for (Expected expected : ExpectedDifferences.all()) {
             assertThat(rows)
