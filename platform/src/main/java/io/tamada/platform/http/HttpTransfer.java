@@ -1,6 +1,9 @@
 package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -12,10 +15,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
 
 /// Connects to a server, directly or through a proxy, and sends requests before one deadline.
 /// Another thread can abort the transfer.
@@ -83,9 +86,7 @@ final class HttpTransfer {
     }
 
     /// Closes the connection, and prevents a later one.
-    ///
-    /// @return the exception that describes a timeout at this stage of the transfer.
-    synchronized IOException abort() {
+    synchronized void abort() {
         aborted = true;
         try {
             if (socket != null) {
@@ -94,10 +95,10 @@ final class HttpTransfer {
         } catch (IOException _) {
             // The connection is abandoned in any case.
         }
-        return timeout();
     }
 
-    private synchronized IOException timeout() {
+    /// Returns the exception that describes a timeout at this stage of the transfer.
+    synchronized IOException timeout() {
         var timeout = new SocketTimeoutException(TIMED_OUT);
         return sent ? timeout : connectFailure(timeout);
     }
@@ -116,17 +117,19 @@ final class HttpTransfer {
     }
 
     private synchronized void register(Socket connected) throws SocketTimeoutException {
-        if (aborted) {
-            throw new SocketTimeoutException(TIMED_OUT);
-        }
+        requireNotAborted();
         socket = connected;
     }
 
     private synchronized void beginSending() throws SocketTimeoutException {
+        requireNotAborted();
+        sent = true;
+    }
+
+    private synchronized void requireNotAborted() throws SocketTimeoutException {
         if (aborted) {
             throw new SocketTimeoutException(TIMED_OUT);
         }
-        sent = true;
     }
 
     private static ConnectException connectFailure(IOException cause) {

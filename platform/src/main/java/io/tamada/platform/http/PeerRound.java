@@ -1,6 +1,11 @@
 package io.tamada.platform.http;
 
 import io.tamada.platform.tls.TlsFileException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -11,10 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Sends one request to several members in parallel, and waits for the last response or the
 /// deadline.
@@ -117,7 +120,7 @@ public final class PeerRound {
         List<T> all = new ArrayList<>(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             T result = results.get(i);
-            IOException _ = transfers.get(i).abort();
+            transfers.get(i).abort();
             all.add(
                     result == null
                             ? reading.missing(targets.get(i).name(), HttpTransfer.TIMED_OUT)
