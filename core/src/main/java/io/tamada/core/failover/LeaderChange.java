@@ -2,12 +2,14 @@ package io.tamada.core.failover;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.lease.LeaseState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// A failover or switchover that is in progress, as it is shown to operators. No decision depends
 /// on it. [LeaderChangeDetector] finds it.
@@ -72,7 +74,8 @@ public record LeaderChange(
     /// The leader before the current one, or the last leader while there is none.
     ///
     /// @param planned whether it stepped down for a switchover or a shutdown.
-    /// @param sinceElection how long its successor has held the lock; null if that is not known.
+    /// @param sinceElection how long its successor has held the lock; null if that is not known, or
+    ///     if the change of leader is known to be complete.
     public record Predecessor(String name, boolean planned, @Nullable Duration sinceElection) {}
 
     public String message() {

@@ -15,6 +15,9 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Recognizes a failover or switchover in progress. The dashboard, the commands and the events all
 /// use this class, so that they describe the cluster in the same way.
@@ -99,9 +101,11 @@ public final class LeaderChangeDetector {
     /// Whether etcd gives a reason to check if the leader's agent still answers.
     public boolean suspectsLeader() {
         LeaderKey key = view.leader();
-        if (key == null) {
-            return false;
-        }
+        return key != null && (isOverdue(key, timing(key).loopWait()) || noStandbyStreams());
+    }
+
+    /// Whether there are running standbys that should stream, and none of them does.
+    public boolean noStandbyStreams() {
         List<Member> running =
                 standbys()
                         .filter(
@@ -109,8 +113,7 @@ public final class LeaderChangeDetector {
                                         member.state() == MemberState.RUNNING
                                                 && !member.tags().noStream())
                         .toList();
-        return isOverdue(key, timing(key).loopWait())
-                || (!running.isEmpty() && running.stream().noneMatch(Member::reportsStreaming));
+        return !running.isEmpty() && running.stream().noneMatch(Member::reportsStreaming);
     }
 
     /// Joins names as in "db1, db2 or db3".

@@ -1,6 +1,7 @@
 package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -15,6 +16,9 @@ import io.tamada.features.observability.events.EventLog;
 import io.tamada.features.observability.monitoring.ClusterOverview.HealthSummary;
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
 import io.tamada.platform.http.WebRequests;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Collects the data for the [ClusterOverview]. It queries etcd and the other members only while
 /// somebody requests the overview, and never makes a request wait for them.
@@ -84,14 +87,16 @@ public final class AgentMonitoring {
         ClusterView view = Objects.requireNonNull(snapshot.view());
         LeaderKey leader = view.leader();
         EventLog log = events.get();
-        Map<String, WebRequests.WebResult> answers = live.latest(view.members());
+        LiveMembers.MemberResponses responses = live.latest(view.members());
+        Map<String, WebRequests.WebResult> answers = responses.byName();
         Overview assessment =
                 new Overview(
                         snapshot,
                         answers,
                         evidence(view, answers, now),
                         etcdPoll.latest(this::etcdHealth),
-                        predecessors.primaryIsNew(now));
+                        predecessors.primaryIsNew(now),
+                        predecessors.streamingHadStopped(responses.requestedAt()));
         List<MemberOverview> members =
                 assessment.members(cluster.path("members"), log.told().members().keySet());
         Map<String, String> nodeNames = new HashMap<>();

@@ -2,7 +2,9 @@ package io.tamada.features.observability.monitoring;
 
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
+import io.tamada.core.time.Monotonic;
 import io.tamada.platform.http.WebRequests;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,23 +19,31 @@ final class LiveMembers {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
+    /// @param requestedAt when the requests were sent.
+    record MemberResponses(Monotonic requestedAt, Map<String, WebRequests.WebResult> byName) {}
+
     private final WebRequests web;
+    private final TimeSource clock;
     private final String path;
-    private final BackgroundPoll<Map<String, WebRequests.WebResult>> poll;
+    private final BackgroundPoll<MemberResponses> poll;
 
     /// @param path the path that is requested from each member.
     LiveMembers(WebRequests web, String path, TimeSource clock, Executor executor) {
         this.web = web;
+        this.clock = clock;
         this.path = path;
         this.poll = new BackgroundPoll<>(clock, executor, POLL_INTERVAL, MAX_AGE);
     }
 
-    /// Returns the latest responses by member name, and starts the next poll in the background.
-    Map<String, WebRequests.WebResult> latest(List<Member> members) {
-        return Objects.requireNonNullElse(poll.latest(() -> query(members)), Map.of());
+    /// Returns the latest responses, and starts the next poll in the background.
+    MemberResponses latest(List<Member> members) {
+        return Objects.requireNonNullElseGet(
+                poll.latest(() -> query(members)),
+                () -> new MemberResponses(clock.now(), Map.of()));
     }
 
-    private Map<String, WebRequests.WebResult> query(List<Member> members) {
+    private MemberResponses query(List<Member> members) {
+        Monotonic requestedAt = clock.now();
         List<WebRequests.WebResult> results =
                 web.get(
                         members.stream()
@@ -44,6 +54,6 @@ final class LiveMembers {
         for (int i = 0; i < members.size(); i++) {
             answers.put(members.get(i).name().value(), results.get(i));
         }
-        return answers;
+        return new MemberResponses(requestedAt, answers);
     }
 }

@@ -1,11 +1,13 @@
 package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.observability.monitoring.ClusterOverview.PoolerOverview;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +34,7 @@ final class LivePoolers {
         List<Member> asked = members.stream().filter(Member::isTamada).toList();
         List<PoolerOverview> poolers = new ArrayList<>();
         for (var kind : live.entrySet()) {
-            new TreeMap<>(kind.getValue().latest(asked))
+            new TreeMap<>(kind.getValue().latest(asked).byName())
                     .forEach((name, answer) -> poolers.add(describe(name, kind.getKey(), answer)));
         }
         return poolers;

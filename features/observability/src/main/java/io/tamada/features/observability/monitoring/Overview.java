@@ -2,6 +2,7 @@ package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.decision.TermCauses;
@@ -16,6 +17,9 @@ import io.tamada.features.observability.monitoring.ClusterOverview.LeaderChangeP
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Assesses the health of each member, of etcd and of the whole cluster. The roles come from one
 /// revision of etcd, so there are never two leaders. The members' own responses only add their
@@ -38,18 +41,23 @@ final class Overview {
     private final @Nullable LeaderChange change;
     private final @Nullable EtcdHealth etcd;
     private final boolean primaryIsNew;
+    private final boolean polledAfterDisconnect;
 
     /// @param live answers to `/patroni`, by name.
     /// @param etcd null if the members of etcd have not been checked yet.
     /// @param primaryIsNew whether the primary started so recently that standbys may be
     ///     reconnecting.
+    /// @param polledAfterDisconnect whether `live` was requested after all standbys had stopped
+    ///     streaming.
     Overview(
             Snapshot snapshot,
             Map<String, WebRequests.WebResult> live,
             LeaderChange.Evidence evidence,
             @Nullable EtcdHealth etcd,
-            boolean primaryIsNew) {
+            boolean primaryIsNew,
+            boolean polledAfterDisconnect) {
         this.primaryIsNew = primaryIsNew;
+        this.polledAfterDisconnect = polledAfterDisconnect;
         this.snapshot = snapshot;
         this.view = Objects.requireNonNull(snapshot.view());
         this.live = live;
@@ -167,9 +175,11 @@ final class Overview {
         return view.leader() == null ? null : live.get(view.leader().name().value());
     }
 
-    /// The leader may have failed, and the first request to its API is still under way.
+    /// The leader may have failed, and no request to its API has completed since the first sign.
     private boolean isLeaderSuspect() {
-        return leaderAnswer() == null && detector.suspectsLeader();
+        return detector.suspectsLeader()
+                && (leaderAnswer() == null
+                        || (detector.noStandbyStreams() && !polledAfterDisconnect));
     }
 
     /// @param nodeNames the names of nodes, by the names of their etcd members.

@@ -10,6 +10,7 @@ import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
+
 import org.jspecify.annotations.Nullable;
 
 /// Remembers the previous leader, and whether it stepped down as planned. The request for a
@@ -21,6 +22,8 @@ final class PredecessorTracker {
     private @Nullable LeaderKey lastKey;
     private boolean steppingDown;
     private @Nullable Election election;
+    private boolean changeCompleted;
+    private @Nullable Monotonic streamingStoppedAt;
     private boolean primaryMissing;
     private @Nullable Monotonic primaryReturnedAt;
 
@@ -33,7 +36,13 @@ final class PredecessorTracker {
             primaryReturnedAt = at;
         }
         LeaderKey key = view.leader();
-        LeaderChange change = new LeaderChangeDetector(view, evidence).detect();
+        LeaderChangeDetector detector = new LeaderChangeDetector(view, evidence);
+        if (!detector.noStandbyStreams()) {
+            streamingStoppedAt = null;
+        } else if (streamingStoppedAt == null) {
+            streamingStoppedAt = at;
+        }
+        LeaderChange change = detector.detect();
         boolean switchover =
                 change != null && change.kind() == LeaderChange.LeaderChangeKind.SWITCHOVER;
         if (key == null) {
@@ -46,6 +55,7 @@ final class PredecessorTracker {
                             && view.member(lastKey.name()) != null;
             election = new Election(lastKey.name().value(), steppingDown || requested, at);
             steppingDown = false;
+            changeCompleted = false;
         } else {
             // A leader whose server is still down has not abandoned its shutdown.
             steppingDown =
@@ -54,6 +64,19 @@ final class PredecessorTracker {
                             : change.phase() == LeaderChange.LeaderChangePhase.STEP_DOWN;
         }
         lastKey = key == null ? lastKey : key;
+        changeCompleted |= allMembersAreHealthy(view);
+    }
+
+    private static boolean allMembersAreHealthy(ClusterView view) {
+        return MemberHealth.leaderServes(view)
+                && view.members().stream()
+                        .allMatch(member -> MemberHealth.problem(view, member) == null);
+    }
+
+    /// Whether the standbys had already stopped streaming at the given time. Only a response to a
+    /// request that was sent afterwards shows that the leader's failure is not the cause.
+    synchronized boolean streamingHadStopped(Monotonic at) {
+        return streamingStoppedAt != null && at.isAtOrAfter(streamingStoppedAt);
     }
 
     /// The holder of this key has reported that its agent is shutting down.
@@ -83,6 +106,10 @@ final class PredecessorTracker {
                 (event != null && event.episode() == key.createRevision())
                         ? event.hasKind(EventKind.SWITCHOVER)
                         : election.planned();
-        return new Predecessor(election.formerLeader(), planned, election.at().until(now));
+        // A standby that disconnects after the change is complete has a new problem.
+        return new Predecessor(
+                election.formerLeader(),
+                planned,
+                changeCompleted ? null : election.at().until(now));
     }
 }

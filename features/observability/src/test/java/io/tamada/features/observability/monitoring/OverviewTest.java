@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.LeaderChange.Evidence;
@@ -16,14 +17,16 @@ import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.events.EventLog;
 import io.tamada.platform.http.WebRequests.WebResult;
 import io.tamada.rest.api.ApiJson;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// What the dashboard says at each step of a change of leader.
 class OverviewTest {
@@ -36,6 +39,7 @@ class OverviewTest {
     private final PredecessorTracker tracker = new PredecessorTracker();
     private final Map<String, WebResult> live =
             new HashMap<>(Map.of("a", ANSWERS, "b", ANSWERS, "c", ANSWERS));
+    private Duration responseAge = Duration.ZERO;
     private @Nullable LeaseState lease;
     private @Nullable EtcdHealth etcd = new EtcdHealth(3, List.of());
 
@@ -49,7 +53,12 @@ class OverviewTest {
         scene.view.members().forEach(member -> rows.addObject().put("name", member.name().value()));
         Overview overview =
                 new Overview(
-                        scene.snapshot(), live, evidence, etcd, tracker.primaryIsNew(scene.now()));
+                        scene.snapshot(),
+                        live,
+                        evidence,
+                        etcd,
+                        tracker.primaryIsNew(scene.now()),
+                        tracker.streamingHadStopped(scene.now().minus(responseAge)));
         var members = overview.members(rows, Set.of());
         var etcdHealth = overview.etcdHealth(Map.of("0f", "c"));
         ObjectNode json = ApiJson.MAPPER.valueToTree(overview.clusterHealth(members, etcdHealth));
@@ -155,6 +164,29 @@ class OverviewTest {
         scene.change("a", _ -> ClusterScene.standby("a"));
         scene.change("b", _ -> ClusterScene.standby("b"));
         expect("good", "c leads; a, b could take over.");
+    }
+
+    @Test
+    void aFailureOfTheNewLeaderDoesNotReopenTheSwitchover() {
+        aSwitchoverIsShownAsPlannedFromStartToEnd();
+        scene.pass(2);
+        responseAge = Duration.ofMillis(300);
+
+        scene.disconnect("a");
+        assertThat(overview().path("leader_change").isNull()).isTrue();
+        scene.disconnect("b");
+        assertThat(overview().path("sentence").asText()).contains("may have failed");
+    }
+
+    @Test
+    void onlyAResponseAfterTheStandbysDisconnectedShowsThatTheLeaderIsAlive() {
+        responseAge = Duration.ofMillis(300);
+        scene.disconnect("b", "c");
+        assertThat(overview().path("sentence").asText()).contains("may have failed");
+        assertThat(namesWith("candidate")).containsExactly("b", "c");
+
+        scene.pass(1);
+        expect("warning", "a leads; nobody could take over. Unhealthy: b, c.", "b", "c");
     }
 
     @Test
