@@ -1,6 +1,7 @@
 package io.tamada.postgres;
 
 import static io.tamada.postgres.LinuxPostgresControlTest.postmaster;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.DataDirectory;
@@ -16,6 +17,11 @@ import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -28,9 +34,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Clones and rewinds that are refused, killed in the middle, or must make room, on real
 /// PostgreSQL.
@@ -183,7 +186,7 @@ class InterruptionTest {
 
             for (int attempt = 1; attempt <= 2; attempt++) {
                 assertThat(b.fail(new PostgresCommand.Rewind(a.name, a.upstream())))
-                        .contains("needs a new copy");
+                        .contains("must be re-cloned");
                 assertThat(b.control.observe().directory())
                         .isEqualTo(new DataDirectory.Interrupted("rewind"));
             }

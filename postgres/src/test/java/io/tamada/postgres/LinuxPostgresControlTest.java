@@ -25,6 +25,14 @@ import io.tamada.postgres.settings.InstanceSettings.BootstrapUser;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
 import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.LogSequenceNumber;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -38,12 +46,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.PGConnection;
-import org.postgresql.replication.LogSequenceNumber;
 
 /// One node on real PostgreSQL.
 @Unprivileged
@@ -529,7 +531,9 @@ class LinuxPostgresControlTest {
         assertThat(refusal(stranger)).contains("not a PostgreSQL data directory");
 
         Files.writeString(stranger.resolve("PG_VERSION"), "9.6\n");
-        assertThat(refusal(stranger)).contains("made by PostgreSQL 9.6").contains("pg_upgrade");
+        assertThat(refusal(stranger))
+                .contains("initialized by PostgreSQL 9.6")
+                .contains("pg_upgrade");
         try (TestInstance node =
                 new TestInstance(root, "node-b", s -> s.withDataDirectory(stranger))) {
             assertThat(node.fail(new PostgresCommand.Initdb())).contains("not empty");

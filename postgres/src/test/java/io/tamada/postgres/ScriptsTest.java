@@ -14,6 +14,11 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -23,9 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The user's scripts on real PostgreSQL.
 @Unprivileged
@@ -168,7 +170,7 @@ class ScriptsTest {
             PostgresCommand promote = new PostgresCommand.Promote(new Timeline(2));
 
             Files.writeString(verdict, "7");
-            assertThat(node.fail(promote)).isEqualTo("pre_promote has ended with exit code 7");
+            assertThat(node.fail(promote)).isEqualTo("pre_promote failed with exit code 7");
             assertThat(((ServerTask.Failed) node.control.observe().task()).kind())
                     .isEqualTo(ServerTask.TaskKind.PRE_PROMOTE);
             assertThat(node.query("SELECT pg_is_in_recovery()::text")).isEqualTo("true");
@@ -176,7 +178,7 @@ class ScriptsTest {
             Files.writeString(verdict, "0");
             node.covered.set(false);
             assertThat(node.fail(promote))
-                    .isEqualTo("the lease has run out before the server was asked");
+                    .isEqualTo("the lease expired before the promotion was requested");
             assertThat(node.query("SELECT pg_is_in_recovery()::text")).isEqualTo("true");
 
             node.covered.set(true);

@@ -2,6 +2,9 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,23 +16,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// What a data directory needs the parameters to be at least: a server does not start with less,
-/// while one that runs goes on with what it was started with.
+/// The minimum parameter values that a data directory requires. PostgreSQL does not start with
+/// lower values, but a running server keeps the values that it was started with.
 public record DataRequirements(List<Requirement> all) {
 
     private static final String WAL_LEVEL = "wal_level";
     private static final String SLOTS = "max_replication_slots";
     private static final String PREPARED = "max_prepared_transactions";
 
-    /// The server clears such a slot away.
+    /// The server removes a slot with this suffix at startup.
     private static final String UNFINISHED = ".tmp";
 
-    /// Of a slot's `state`: four numbers, its name, and its database, which only a logical one has.
+    /// The start of a slot's `state` file: four numbers, the slot's name, and its database, which
+    /// only a logical slot has.
     private static final int STATE_BYTES = 16 + 64 + 4;
 
-    /// @param why the thing that is there, for people.
+    /// @param why the objects in the data directory that cause the requirement, for messages.
     public record Requirement(String parameter, String minimum, String why) {}
 
     public static DataRequirements of(Path dataDirectory) throws IOException {
@@ -51,14 +54,14 @@ public record DataRequirements(List<Requirement> all) {
                     new Requirement(
                             WAL_LEVEL,
                             "logical",
-                            "the logical slot " + String.join(", ", logical)));
+                            "the logical replication slot " + String.join(", ", logical)));
         }
         if (!slots.isEmpty()) {
             all.add(
                     new Requirement(
                             SLOTS,
                             Integer.toString(slots.size()),
-                            "the slots " + String.join(", ", slots)));
+                            "the replication slots " + String.join(", ", slots)));
         }
         int prepared = entries(dataDirectory.resolve("pg_twophase")).size();
         if (prepared > 0) {
@@ -74,7 +77,7 @@ public record DataRequirements(List<Requirement> all) {
         return new DataRequirements(List.copyOf(all));
     }
 
-    /// What the data need and would not get from this configuration, a sentence for each parameter.
+    /// Returns one message for each parameter that this configuration sets too low for the data.
     public static List<String> unmet(InstanceSettings settings, PostgresSection wanted)
             throws IOException {
         return of(settings.dataDirectory())
@@ -82,7 +85,8 @@ public record DataRequirements(List<Requirement> all) {
                 .stream()
                 .map(
                         need ->
-                                "postgresql.parameters.%s: no server would start with less than %s while it has %s"
+                                ("postgresql.parameters.%s: PostgreSQL would not start with a"
+                                                + " value below %s, because the data directory contains %s")
                                         .formatted(need.parameter(), need.minimum(), need.why()))
                 .toList();
     }
@@ -96,7 +100,7 @@ public record DataRequirements(List<Requirement> all) {
         }
     }
 
-    /// Null where there is none: slots come and go while a server runs.
+    /// Returns null if the file is missing, because a running server creates and drops slots.
     private static byte @Nullable [] start(Path state) throws IOException {
         try (InputStream in = Files.newInputStream(state)) {
             return in.readNBytes(STATE_BYTES);
@@ -113,7 +117,7 @@ public record DataRequirements(List<Requirement> all) {
         return hasDatabase;
     }
 
-    /// Those that these values do not meet.
+    /// Returns the requirements that these values do not meet.
     public List<Requirement> lackingIn(Map<String, String> controlled) {
         return all.stream()
                 .filter(need -> isLess(need, controlled.getOrDefault(need.parameter(), "")))

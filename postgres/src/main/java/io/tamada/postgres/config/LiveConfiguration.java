@@ -14,6 +14,11 @@ import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -23,19 +28,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The configuration in force: the dynamic part, whom the server follows, and the files that say
-/// so.
+/// The effective configuration: the dynamic settings, the upstream that the server follows, and the
+/// files that are generated from them.
 public final class LiveConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
-    /// What the server is to be.
+    /// The role that the server is going to have.
     public enum ServerRole {
         PRIMARY,
         STANDBY
@@ -54,12 +56,12 @@ public final class LiveConfiguration {
     private volatile boolean isKnown;
     private volatile boolean paused;
 
-    /// Needs no lock of [#write], which may be held for seconds: the loop chooses, and must not
-    /// wait for programs or a disk.
+    /// This field does not use the lock of [#write], which may be held for seconds. The HA loop
+    /// sets it and must not wait for child processes or a disk.
     private final AtomicReference<SyncChoice> choice =
             new AtomicReference<>(new SyncChoice(null, false));
 
-    /// Whether no member of the cluster that this one follows has our name.
+    /// Whether no member of the source cluster has the name of this member.
     private volatile boolean ownNameThere;
 
     private volatile @Nullable Upstream upstream;
@@ -72,7 +74,7 @@ public final class LiveConfiguration {
     private volatile boolean restoresByFiles;
     private List<String> logged = List.of();
 
-    /// Lines of pg_hba that a server starts with.
+    /// The last pg_hba lines that passed the trial start.
     private List<String> goodHba = List.of();
 
     public LiveConfiguration(
@@ -88,13 +90,15 @@ public final class LiveConfiguration {
         this.check = new ServerParameterCheck(settings, state, "parameter-check");
     }
 
-    /// What the next file of a primary says of its synchronous replication.
+    /// The synchronous replication settings for the next configuration file of a primary.
     ///
-    /// @param file null for what synchronous mode begins with, or nothing where it is off.
-    /// @param made false until somebody has chosen: a server that runs goes on with its own.
+    /// @param file null for the initial value of synchronous mode, or for no value if the mode is
+    ///     off.
+    /// @param made false until a choice has been made; a running server keeps its settings until
+    ///     then.
     private record SyncChoice(@Nullable SynchronousFile file, boolean made) {}
 
-    /// Whether anything that concerns the server has changed.
+    /// Returns whether any setting that affects the server has changed.
     public boolean accept(ClusterConfig fresh) {
         boolean changed =
                 !fresh.postgres().equals(dynamic)
@@ -111,18 +115,17 @@ public final class LiveConfiguration {
         return changed;
     }
 
-    /// Chooses what the next file of a primary says of its synchronous replication. Does not block.
+    /// Sets the synchronous replication settings for the next file of a primary. Does not block.
     public void synchronize(StandbyNames names, ClientAdmission admission) {
         choice.set(new SyncChoice(new SynchronousFile(names.text(), admission), true));
     }
 
-    /// What the file is to say. A primary that this agent finds running goes on with what its
-    /// file says: to forget whom it waits for would acknowledge commits that nobody has. A
-    /// standby is prepared for its promotion. Null where synchronous mode is off and clients may
-    /// come in.
+    /// Returns the synchronous replication settings to write. A primary that the agent finds
+    /// running keeps the settings in its file, because without them it would acknowledge commits
+    /// that no standby has. A standby is prepared for its promotion. Returns null if synchronous
+    /// mode is off and client connections are not blocked.
     ///
-    /// @param before what was chosen when the write began. A choice that was made since is
-    ///     followed by a write of its own.
+    /// @param before the choice at the start of the write. A later choice triggers another write.
     private @Nullable SynchronousFile synchronousFile(ServerRole part, SyncChoice before)
             throws IOException {
         SynchronousFile file = null;
@@ -142,7 +145,8 @@ public final class LiveConfiguration {
                 : file;
     }
 
-    /// Whether the dynamic part has been told; until then files would be written without it.
+    /// Whether the dynamic configuration has been received. Until then, files would be written
+    /// without it.
     public boolean isKnown() {
         return isKnown;
     }
@@ -156,7 +160,7 @@ public final class LiveConfiguration {
         return remote;
     }
 
-    /// @return whether that has changed.
+    /// @return whether the value has changed.
     public boolean useOwnNameThere(boolean isFree) {
         boolean changed = isFree != ownNameThere;
         ownNameThere = isFree;
@@ -179,8 +183,8 @@ public final class LiveConfiguration {
         return command == null ? restoresByFiles : !command.isBlank();
     }
 
-    /// What the users' settings say of recovery; null where they leave it to the server's own
-    /// files.
+    /// Returns the configured value of a recovery parameter, or null if only the server's own files
+    /// can set it.
     private @Nullable String chosen(String name) {
         String value = dynamic.recoveryConf().get(name);
         if (value == null) {
@@ -189,12 +193,12 @@ public final class LiveConfiguration {
         return value == null ? dynamic.parameters().get(name) : value;
     }
 
-    /// What the server's own files say besides, as those of a backup do.
+    /// Records whether the server's own files, such as those of a backup, set `restore_command`.
     public void restoresByFiles(boolean restores) {
         restoresByFiles = restores;
     }
 
-    /// In which ways a copy is made; none for pg_basebackup alone.
+    /// The methods for creating a standby; empty if only pg_basebackup is used.
     public List<ReplicaMethod> replicaMethods() {
         return scripts.get().replicaMethods(remote);
     }
@@ -203,7 +207,7 @@ public final class LiveConfiguration {
         upstream = newUpstream;
     }
 
-    /// The settings by which a backup that was restored by hand recovers, as a primary; null for
+    /// Sets the recovery settings of a manually restored backup that starts as a primary; null for
     /// none.
     public void recoverBy(@Nullable SortedMap<String, String> recovery) {
         ofBackup = recovery;
@@ -227,10 +231,10 @@ public final class LiveConfiguration {
         return files;
     }
 
-    /// What a file write has brought about.
+    /// The result of writing the files.
     public record Written(ServerParameters parameters, boolean changed) {}
 
-    /// Writes the files for a server that is, or is going to be, this.
+    /// Writes the files for a server that has, or is going to have, this role.
     public synchronized Written write(ServerRole part) throws IOException, InterruptedException {
         SyncChoice before = choice.get();
         SortedMap<String, Integer> minimums =
@@ -266,16 +270,19 @@ public final class LiveConfiguration {
         return new Written(parameters, changed);
     }
 
-    /// Without lines of pg_hba that no server starts with, so that the file stays as it is: one
-    /// that runs passes over them, and would be gone after its next restart. A new cluster has no
-    /// such file, and is to fail on its first day.
+    /// Drops pg_hba lines that would prevent a start, so that the file stays unchanged. A running
+    /// server ignores such a file, but would fail at its next restart. A new cluster has no
+    /// generated file yet, so there the error is left to fail the first start.
     private PostgresSection usable(ServerParameters parameters)
             throws IOException, InterruptedException {
         PostgresSection wanted = dynamic;
         if (!wanted.hba().equals(goodHba) && files.access().hasOwnHba()) {
             List<String> wrong = StartTrial.wrongHba(settings, state.scratch(), parameters, wanted);
             if (!wrong.isEmpty()) {
-                LOG.error("{}; pg_hba.conf stays as it is", String.join("; ", wrong));
+                LOG.error(
+                        "{}; pg_hba.conf is left unchanged. Correct the lines with tamada"
+                                + " edit-config",
+                        String.join("; ", wrong));
                 return wanted.withHba(List.of());
             }
             goodHba = wanted.hba();
@@ -283,8 +290,8 @@ public final class LiveConfiguration {
         return wanted;
     }
 
-    /// Writes only who may connect, for a server that does not let the agent in: what else it is to
-    /// be is not known then.
+    /// Writes only the client authentication files. This is for a server that refuses the agent's
+    /// login, so that its role is unknown.
     ///
     /// @return whether anything has changed.
     public synchronized boolean writeAccess() throws IOException {
@@ -327,13 +334,14 @@ public final class LiveConfiguration {
         return dynamic.useSlots() ? SlotName.of(settings.memberName()) : null;
     }
 
-    /// Written as the member's name that it often is.
+    /// The configured slot is often a member name, so it is converted in the same way.
     private @Nullable String slotOn(RemoteSource source) {
         String slot = source.slot();
         return slot == null || !dynamic.useSlots() ? null : SlotName.of(slot);
     }
 
-    /// Without a target, as in Patroni: a standby that reached one would pause or leave recovery.
+    /// Omits recovery targets, as Patroni does. A standby that reached one would pause or leave
+    /// recovery.
     private SortedMap<String, String> standbyRecovery() {
         SortedMap<String, String> conf = ofStandby(dynamic);
         if (removesDelay && chosen(APPLY_DELAY) == null) {
@@ -360,12 +368,12 @@ public final class LiveConfiguration {
         return state.isForeignPassword() ? settings.roles().superuser().name() : null;
     }
 
-    /// Null where what a restored backup brings along is to be left as it is.
+    /// Returns null if the recovery settings of a restored backup must be left unchanged.
     private @Nullable SortedMap<String, String> recoverySettings(ServerRole part) {
         if (part == ServerRole.STANDBY) {
             return standbyRecovery();
         }
-        // pg_rewind looks for it in the files of a primary that it is to rewind.
+        // pg_rewind reads restore_command from the files of the primary that it rewinds.
         SortedMap<String, String> known = new TreeMap<>();
         putIfAny(known, "restore_command", dynamic.recoveryConf().get("restore_command"));
         RemoteSource source = remote;
@@ -384,14 +392,15 @@ public final class LiveConfiguration {
         return custom.recoveryConf().isEmpty() ? null : custom.recoveryConf();
     }
 
-    /// What the server's parameters are to be.
+    /// The parameters that the server should have.
     public WantedParameters wanted() {
         ServerParameters parameters =
                 ServerParameters.of(settings, dynamic, Map.of(), directory.knownMajor());
         return new WantedParameters(parameters.controlled(), parameters.all());
     }
 
-    /// The controlled parameters as the cluster wants them, whatever a standby must have for now.
+    /// The controlled parameters as configured for the cluster, without the temporary minimums of a
+    /// standby.
     public SortedMap<String, String> wantedControlled() {
         return ServerParameters.of(settings, dynamic, Map.of(), directory.knownMajor())
                 .controlled();

@@ -1,16 +1,17 @@
 package io.tamada.postgres.config;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/// What of its memory a machine could give to a server, from `/proc/meminfo`.
+/// The memory that this machine can provide to a server, read from `/proc/meminfo`.
 ///
 /// @param total RAM and swap.
-/// @param hugePages all that are set aside, whoever uses them now.
+/// @param hugePages all reserved huge pages, whether or not they are in use.
 record MachineMemory(long total, long hugePages) {
 
     private static final Pattern LINE = Pattern.compile("(\\w+):\\s+([0-9]{1,15}).*");
@@ -33,7 +34,7 @@ record MachineMemory(long total, long hugePages) {
                     case "HugePages_Total" -> pages = value;
                     case "Hugepagesize" -> pageSize = value;
                     default -> {
-                        // How much is free changes from moment to moment.
+                        // Free memory is ignored, because it changes constantly.
                     }
                 }
             }
@@ -41,14 +42,15 @@ record MachineMemory(long total, long hugePages) {
         return new MachineMemory(total / KIB_IN_MIB, pages * pageSize / KIB_IN_MIB);
     }
 
-    /// Null where the machine has as many MB as that.
+    /// Returns null if the machine has enough memory.
     @Nullable String whyTooLittleFor(long megabytes, boolean onlyHugePages) {
         if (megabytes > total) {
-            return "it would take %d MB of shared memory, and this machine has %d MB"
+            return "PostgreSQL would need %d MB of shared memory, but this machine has %d MB"
                     .formatted(megabytes, total);
         }
         return onlyHugePages && megabytes > hugePages
-                ? "huge_pages is on, it would take %d MB of them, and this machine has set aside %d MB"
+                ? ("huge_pages is on and PostgreSQL would need %d MB of huge pages, but"
+                                + " this machine has reserved %d MB")
                         .formatted(megabytes, hugePages)
                 : null;
     }

@@ -3,18 +3,20 @@ package io.tamada.postgres.config;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The configuration files of a server that somebody else has made, as they were before the first
-/// change. With them the way back is open. A server that Patroni has looked after needs none: its
-/// layout is ours.
+/// Saves the configuration files of an adopted server before the first change, so that a rollback
+/// is possible. A server that Patroni has managed needs no copy, because its file layout is the
+/// same as Tamada's.
 public final class OriginalConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginalConfiguration.class);
@@ -28,8 +30,8 @@ public final class OriginalConfiguration {
 
     private OriginalConfiguration() {}
 
-    /// Why a server that somebody else has made is not taken up; null when it may be. Without its
-    /// files it would come up on the defaults, and let nobody in.
+    /// Returns why an existing server cannot be adopted, or null if it can. Without its
+    /// configuration files, it would start with the defaults and refuse all connections.
     public static @Nullable String whyIncomplete(InstanceSettings settings, StateDirectory state) {
         Path data = settings.dataDirectory();
         Path configuration = settings.configFiles();
@@ -44,13 +46,16 @@ public final class OriginalConfiguration {
                 || Files.exists(data.resolve("postgresql.conf"))) {
             return null;
         }
-        return "found an instance in %s and no postgresql.conf in %s; expected its configuration: set postgresql.config_dir (Debian and Ubuntu have it in /etc/postgresql/VERSION/NAME), or put the file there"
+        return ("found a PostgreSQL data directory in %s, but no postgresql.conf in %s;"
+                        + " expected the server's configuration files: set postgresql.config_dir (on"
+                        + " Debian and Ubuntu, /etc/postgresql/VERSION/NAME), or put postgresql.conf"
+                        + " there")
                 .formatted(data, configuration);
     }
 
-    /// Copies them, once in the life of a data directory, and reads every copy back.
+    /// Copies the files, once for each data directory, and verifies every copy.
     ///
-    /// @throws IOException when a copy cannot be made; nothing may be changed then.
+    /// @throws IOException if a copy cannot be made; the caller must then change nothing.
     public static void keep(InstanceSettings settings) throws IOException {
         Path kept = InstanceSettings.stateDirectoryOf(settings.dataDirectory()).resolve(DIRECTORY);
         Path configuration = settings.configFiles();
@@ -71,7 +76,8 @@ public final class OriginalConfiguration {
                 Path copy = kept.resolve(name);
                 Files.write(copy, content);
                 if (!Arrays.equals(Files.readAllBytes(copy), content)) {
-                    throw new IOException(copy + " is not what was written");
+                    throw new IOException(
+                            copy + " differs from the original file after it was copied");
                 }
             }
         }
@@ -79,7 +85,8 @@ public final class OriginalConfiguration {
         DurableFiles.replace(
                 kept.resolve(ROLLBACK_INSTRUCTIONS),
                 """
-                These files are as they were before Tamada took this server up. To go back:
+                These are the configuration files from before Tamada adopted this server.
+                To roll back:
 
                 1. Stop the agent; it stops PostgreSQL.
                 2. Copy postgresql.conf, pg_hba.conf and pg_ident.conf from here to
@@ -88,13 +95,15 @@ public final class OriginalConfiguration {
                 3. Copy postgresql.auto.conf from here to
                    %s
                    and remove standby.signal there.
-                4. Start PostgreSQL as before. What the cluster needed goes by
+                4. Start PostgreSQL as before.
+                5. Drop the replication slots, which have the names of the other members:
                    SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
-                   WHERE slot_name IN (...); with the names of the other members, and by
-                   DROP ROLE for the replication role and the rewind role, where nobody else uses them.
+                   WHERE slot_name IN (...);
+                6. Remove the replication role and the rewind role with DROP ROLE, unless
+                   something else uses them.
                 """
                         .formatted(
                                 configuration, ConfigurationFiles.BASE, settings.dataDirectory()));
-        LOG.info("the server's own configuration files are kept in {}", kept);
+        LOG.info("Saved the original PostgreSQL configuration files in {}", kept);
     }
 }

@@ -1,17 +1,19 @@
 package io.tamada.postgres.config;
 
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.Utils;
+
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.core.Utils;
 
-/// What pg_rewind calls on its source (PostgreSQL manual, "pg_rewind"): who is no superuser needs
-/// to be allowed each of them.
+/// The functions that pg_rewind calls on its source (PostgreSQL manual, "pg_rewind"). A role that
+/// is not a superuser needs the EXECUTE privilege on each of them.
 public final class RewindPrivileges {
 
     private static final List<String> FUNCTIONS =
@@ -40,10 +42,10 @@ public final class RewindPrivileges {
                 + Utils.escapeIdentifier(name, role.name());
     }
 
-    /// What the role of this connection lacks, with the statements that give it; null when it
-    /// lacks nothing.
+    /// Describes the privileges that the role of this connection lacks, with the statements that
+    /// grant them. Returns null if it has all of them.
     ///
-    /// @param settingsKey where the role is set, for people.
+    /// @param settingsKey the key under which the role is configured, for the message.
     public static @Nullable String lacking(
             Connection connection, DatabaseRole role, String settingsKey) throws SQLException {
         List<String> missing = new ArrayList<>();
@@ -68,7 +70,8 @@ public final class RewindPrivileges {
                         + role.name()
                         + "\" (postgresql.authentication."
                         + settingsKey
-                        + ") may not read files on the leader; type there, as a superuser in the database "
+                        + ") lacks the privileges to read files on the leader; run this"
+                        + " on the leader, as a superuser in the database "
                         + connection.getCatalog()
                         + ": "
                         + String.join("; ", missing)

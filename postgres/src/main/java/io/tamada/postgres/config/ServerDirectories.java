@@ -2,6 +2,10 @@ package io.tamada.postgres.config;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.CleanEnvironment;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,16 +15,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Directories outside of its own that a server needs to start. They may lie on a file system
-/// that a reboot empties.
+/// The directories outside the data directory that a server needs in order to start. They may be on
+/// a file system that a reboot empties.
 public final class ServerDirectories {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerDirectories.class);
 
-    /// Servers have their sockets here that are not told: PostgreSQL's own choice, and Debian's.
+    /// The default socket directories of PostgreSQL and of Debian.
     private static final List<Path> USUAL =
             List.of(Path.of("/tmp"), Path.of("/var/run/postgresql"));
 
@@ -29,7 +31,7 @@ public final class ServerDirectories {
     private static final String LOGS = "log_directory";
     private static final String COLLECTOR = "logging_collector";
 
-    /// Linux's bound on the path of a socket.
+    /// The maximum length of a socket path on Linux.
     private static final int MAX_SOCKET_PATH_LENGTH = 107;
 
     /// An item of a list of directories. One that contains a comma is in double quotes.
@@ -37,9 +39,9 @@ public final class ServerDirectories {
 
     private ServerDirectories() {}
 
-    /// Makes the directories that are missing, as Patroni does.
+    /// Creates the missing directories, as Patroni does.
     ///
-    /// @return where the server's sockets will be, as far as that is known.
+    /// @return the directories of the server's sockets, as far as they are known.
     public static List<Path> make(Path data, SortedMap<String, String> parameters) {
         String statistics = parameters.get(STATISTICS);
         if (statistics != null) {
@@ -54,7 +56,7 @@ public final class ServerDirectories {
         return places;
     }
 
-    /// Why a server could not use the directories for its sockets and its log, a sentence for each.
+    /// Returns one message for each socket or log directory that the server could not use.
     static List<String> unusable(Path data, SortedMap<String, String> parameters)
             throws IOException {
         List<String> errors = new ArrayList<>();
@@ -66,7 +68,8 @@ public final class ServerDirectories {
                             .length;
             if (length > MAX_SOCKET_PATH_LENGTH) {
                 errors.add(
-                        "postgresql.parameters.%s: the path of a socket in %s has more than %d bytes"
+                        ("postgresql.parameters.%s: the path of a socket in %s is longer than"
+                                        + " %d bytes")
                                 .formatted(SOCKETS, place, MAX_SOCKET_PATH_LENGTH));
             }
             note(place, SOCKETS, data, errors);
@@ -77,7 +80,7 @@ public final class ServerDirectories {
         return errors;
     }
 
-    /// The same for the values that all configuration files together give. A missing socket
+    /// Like [#unusable], but for the effective values of all configuration files. A missing socket
     /// directory is created at a start only if the agent's own parameters name it.
     static List<String> unusableAtNextStart(
             Path data, SortedMap<String, String> own, SortedMap<String, String> effective)
@@ -101,12 +104,12 @@ public final class ServerDirectories {
         }
         if (!Files.isDirectory(there) || !mayWrite(there, data)) {
             errors.add(
-                    "postgresql.parameters.%s: %s is no directory that the server could %s"
-                            .formatted(parameter, place, there.equals(place) ? "use" : "make"));
+                    "postgresql.parameters.%s: %s is not a directory that PostgreSQL can %s"
+                            .formatted(parameter, place, there.equals(place) ? "use" : "create"));
         }
     }
 
-    /// Whether the owner of the data may, whoever asks.
+    /// Whether the owner of the data directory may write there, even if root runs this check.
     private static boolean mayWrite(Path directory, Path data) throws IOException {
         if (CleanEnvironment.effectiveUser() != 0) {
             return Files.isWritable(directory);
@@ -134,12 +137,12 @@ public final class ServerDirectories {
         return places;
     }
 
-    /// The server says it, too, when it cannot do without.
+    /// A failure is only logged, because the server reports it too if it needs the directory.
     private static void make(Path directory, String parameter) {
         try {
             Files.createDirectories(directory);
         } catch (IOException failure) {
-            LOG.warn("{}: cannot make the directory {}", parameter, FileFailure.text(failure));
+            LOG.warn("{}: cannot create the directory {}", parameter, FileFailure.text(failure));
         }
     }
 }

@@ -3,6 +3,9 @@ package io.tamada.postgres.config;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -13,22 +16,23 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/// The server parameters in force, by Patroni's precedence: the local configuration overrides the
-/// dynamic one, and controlled parameters override both. Controlled ones must agree in the whole
-/// cluster, so that they come from the dynamic configuration only, where they are not fixed.
+/// The effective server parameters, with Patroni's precedence: the local configuration overrides
+/// the dynamic one, and controlled parameters override both. Controlled parameters must agree in
+/// the whole cluster, so they are either fixed or taken from the dynamic configuration.
 ///
-/// @param all what goes into postgresql.conf.
-/// @param controlled the part that also goes on the command line, out of reach of ALTER SYSTEM.
-/// @param notes what was left out, and why, for people.
+/// @param all the parameters for postgresql.conf.
+/// @param controlled the parameters that also go on the command line, where ALTER SYSTEM cannot
+///     override them.
+/// @param notes messages about ignored or adjusted values.
 public record ServerParameters(
         SortedMap<String, String> all, SortedMap<String, String> controlled, List<String> notes) {
 
     /// A parameter that is the same in the whole cluster.
     ///
-    /// @param expected which dynamic values may replace the default, in words.
-    /// @param reading the value as the server writes it; null for one that may not.
+    /// @param expected describes the dynamic values that may replace the default.
+    /// @param reading normalizes a value to the server's notation; returns null for an invalid
+    ///     value.
     private record Controlled(
             String name,
             String standard,
@@ -65,7 +69,7 @@ public record ServerParameters(
                     new Controlled(
                             "hot_standby",
                             "on",
-                            "on, without which no standby answers",
+                            "on, because a standby accepts no connections without it",
                             ServerParameters::onOnly),
                     Controlled.number("max_connections", "100", 25),
                     Controlled.number("max_wal_senders", "10", 3),
@@ -76,7 +80,7 @@ public record ServerParameters(
                     Controlled.number("max_worker_processes", "8", 2),
                     Controlled.onOrOff("wal_log_hints", "on"));
 
-    /// Set by the agent from other settings; what a user writes here cannot count.
+    /// The agent derives these parameters from other settings, and ignores configured values.
     private static final List<String> MANAGED =
             List.of(
                     "listen_addresses",
@@ -99,8 +103,8 @@ public record ServerParameters(
 
     private static final String ALL_WAL = "1000TB";
 
-    /// From this version on a unit of `max_locks_per_transaction` holds half, and the server's own
-    /// default is twice as high.
+    /// From this version on, a unit of `max_locks_per_transaction` holds half as many locks, and
+    /// the server's default is twice as high.
     private static final int HALVED_LOCKS = 19;
 
     public ServerParameters {
@@ -131,8 +135,9 @@ public record ServerParameters(
             if (local.remove(parameter.name()) != null) {
                 notes.add(
                         parameter.name()
-                                + " in the local postgresql.parameters is ignored: it is the same"
-                                + " in the whole cluster and set in the dynamic configuration");
+                                + " in the local postgresql.parameters is ignored: it"
+                                + " must be the same on all members, so set it in the"
+                                + " dynamic configuration (tamada edit-config)");
             }
         }
         controlled.put("listen_addresses", settings.listen().addresses());
@@ -158,14 +163,15 @@ public record ServerParameters(
         return new ServerParameters(all, controlled, notes);
     }
 
-    /// With what synchronous mode decides, whatever users have written.
+    /// Adds the settings of synchronous mode, which override configured values.
     ///
-    /// @param paused whether nobody would start a server again that has ended.
+    /// @param paused whether the cluster is paused, so that the agent would not restart a server
+    ///     that exits.
     ServerParameters withSynchronous(SynchronousFile file, boolean paused) {
         SortedMap<String, String> changed = new TreeMap<>(all);
         changed.put("synchronous_standby_names", file.standbyNames());
-        // After the crash of a backend the postmaster would recover, and show commits that no
-        // standby has, by itself. It ends instead, and is started behind the gate.
+        // After a backend crash, the postmaster would recover by itself and show commits that no
+        // standby has. It exits instead, and the agent starts it with connections blocked.
         if (!paused) {
             changed.put("restart_after_crash", "off");
         }
@@ -180,12 +186,12 @@ public record ServerParameters(
         return "on".equals(switchState(all.getOrDefault("sync_replication_slots", "off")));
     }
 
-    /// With what logical slots of standbys need, whatever users have written.
+    /// Turns on the feedback that logical slots on standbys need, overriding the configured value.
     ServerParameters withFeedback() {
         return withValue("hot_standby_feedback", "on");
     }
 
-    /// With all WAL kept, as long as the archive lacks some.
+    /// Keeps all WAL, for as long as some of it is unarchived.
     ServerParameters withAllWalKept() {
         return withValue("wal_keep_size", ALL_WAL);
     }
@@ -196,7 +202,7 @@ public record ServerParameters(
         return new ServerParameters(changed, controlled, notes);
     }
 
-    /// With no less than what the data directory needs, whatever users have written.
+    /// Raises parameters to the minimums of the data directory, overriding configured values.
     ServerParameters with(DataRequirements needs) {
         SortedMap<String, String> changed = new TreeMap<>(all);
         SortedMap<String, String> changedControlled = new TreeMap<>(controlled);
@@ -205,20 +211,21 @@ public record ServerParameters(
             changed.put(lacking.parameter(), lacking.minimum());
             changedControlled.put(lacking.parameter(), lacking.minimum());
             told.add(
-                    "%s is %s for now: with less no server starts that has %s"
+                    ("%s is temporarily set to %s: PostgreSQL does not start with a lower"
+                                    + " value while the data directory contains %s")
                             .formatted(lacking.parameter(), lacking.minimum(), lacking.why()));
         }
         return new ServerParameters(changed, changedControlled, told);
     }
 
-    /// Without the parameters that the server would refuse.
+    /// Removes the parameters that the server would refuse.
     ServerParameters without(SortedMap<String, String> refused) {
         SortedMap<String, String> kept = new TreeMap<>(all);
         List<String> told = new ArrayList<>(notes);
         for (Map.Entry<String, String> bad : refused.entrySet()) {
             if (!controlled.containsKey(bad.getKey())) {
                 kept.remove(bad.getKey());
-                told.add(bad.getKey() + " in postgresql.parameters is left out: " + bad.getValue());
+                told.add(bad.getKey() + " in postgresql.parameters is ignored: " + bad.getValue());
             }
         }
         return new ServerParameters(kept, controlled, told);
@@ -240,9 +247,9 @@ public record ServerParameters(
                         parameter.name()
                                 + " = '"
                                 + asked
-                                + "' in the dynamic configuration is not acceptable, "
+                                + "' in the dynamic configuration is not valid; "
                                 + value
-                                + " is used");
+                                + " is used instead");
             }
         }
         Integer minimum = minimums.get(parameter.name());
@@ -269,7 +276,7 @@ public record ServerParameters(
         return result;
     }
 
-    /// The values that no member would use, by parameter, each with what is expected instead.
+    /// Returns the parameters with invalid values, each with a description of what is expected.
     public static SortedMap<String, String> unusable(Map<String, String> dynamic) {
         SortedMap<String, String> found = new TreeMap<>();
         SortedMap<String, String> wanted = lowerCase(dynamic);
@@ -297,7 +304,7 @@ public record ServerParameters(
 
     private static @Nullable String walLevel(String value) {
         return switch (value.strip().toLowerCase(Locale.ROOT)) {
-            // So it was called before version 9.6.
+            // hot_standby is the name of this level before version 9.6.
             case "replica", "hot_standby" -> "replica";
             case "logical" -> "logical";
             default -> null;
@@ -308,7 +315,7 @@ public record ServerParameters(
         return "on".equals(switchState(value)) ? "on" : null;
     }
 
-    /// A PostgreSQL boolean in its own words, `on` or `off`; null when it is none.
+    /// Normalizes a PostgreSQL boolean to `on` or `off`; returns null for any other value.
     static @Nullable String switchState(String value) {
         return switch (value.strip().toLowerCase(Locale.ROOT)) {
             case "on", "true", "yes", "1", "t", "y" -> "on";

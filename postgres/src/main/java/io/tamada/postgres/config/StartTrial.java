@@ -5,6 +5,11 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,29 +22,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Lets the server's own program begin a start with settings that are not in force yet, beside a
-/// server that runs: much of what no server starts with is passed over by one that is told to read
-/// its files again.
+/// Runs a trial start of `postgres` with settings that are not in effect yet, concurrently with the
+/// running server. A reload ignores many errors that prevent a start.
 ///
-/// It begins in a [TrialDirectory]. The first attempt reads all settings, loads libraries
-/// and certificates, and ends before it takes memory (`postgres -C`, or for want of a socket). The
-/// second reads who may log in, with next to no memory, and ends for want of WAL.
+/// The trial runs in a [TrialDirectory]. The first attempt reads all settings, loads libraries and
+/// certificates, and exits before it allocates shared memory (through `postgres -C`, or because it
+/// has no socket). The second attempt reads the client authentication files with minimal memory,
+/// and exits because there is no WAL.
 public final class StartTrial {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartTrial.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// From this version on `-C` tells how much memory the server would take.
+    /// From this version on, `-C` reports how much memory the server would allocate.
     private static final int REPORTS_MEMORY = 15;
 
     private static final int BUFFERS_IN_MEGABYTE = 128;
 
-    /// Wherever the server would write or be heard, and whatever would hide its words.
+    /// Keeps the trial from listening or writing logs, and keeps its messages parsable.
     private static final SortedMap<String, String> QUIET =
             new TreeMap<>(
                     Map.of(
@@ -92,11 +94,11 @@ public final class StartTrial {
         this.version = text == null ? 0 : Integer.parseInt(text.strip().split("\\.", 2)[0]);
     }
 
-    /// Why no server would start with this, a sentence for each reason; empty also where it cannot
-    /// be told. The data directory must be there.
+    /// Returns one message for each reason why the server would not start with these settings. The
+    /// list is also empty if the result is unknown. The data directory must exist.
     ///
-    /// @param above where a directory of some kilobytes can be made for a moment.
-    /// @param refused parameters that are left out, because the server would not take them.
+    /// @param above the directory in which a small temporary directory can be created.
+    /// @param refused parameters that are omitted because the server would refuse them.
     public static List<String> errors(
             InstanceSettings settings,
             Path above,
@@ -113,7 +115,7 @@ public final class StartTrial {
         }
     }
 
-    /// Why no server would start with these lines of pg_hba, a sentence for each reason.
+    /// Returns one message for each reason why the server would not start with these pg_hba lines.
     static List<String> wrongHba(
             InstanceSettings settings,
             Path above,
@@ -219,7 +221,7 @@ public final class StartTrial {
                 .toList();
     }
 
-    /// The first attempt; null when it took too long.
+    /// Runs the first attempt. Returns null after a timeout.
     private @Nullable String readSettings(
             ServerParameters parameters, PostgresSection wanted, SortedMap<String, String> recovery)
             throws IOException, InterruptedException {
@@ -254,11 +256,12 @@ public final class StartTrial {
         }
         if (hasFailed(reported)) {
             errors.add(
-                    "postgresql: no server would start with these settings: " + messages(reported));
+                    "postgresql: PostgreSQL would not start with these settings: "
+                            + messages(reported));
         } else {
             String memory = whyTooLittleMemory(reported, parameters.all());
             if (memory != null) {
-                errors.add("postgresql.parameters: no server would start: " + memory);
+                errors.add("postgresql.parameters: PostgreSQL would not start: " + memory);
             }
             errors.addAll(ofSessions(parameters.all()));
         }
@@ -266,7 +269,8 @@ public final class StartTrial {
         return errors;
     }
 
-    /// How much memory the server would take; before version 15 it tells its buffers only.
+    /// Returns how much memory the server would allocate. Before version 15, only `shared_buffers`
+    /// is known.
     private long megabytes(String reported, SortedMap<String, String> all)
             throws IOException, InterruptedException {
         String told = reported;
@@ -295,7 +299,7 @@ public final class StartTrial {
         return version < REPORTS_MEMORY ? number / BUFFERS_IN_MEGABYTE : number;
     }
 
-    /// Libraries that every session loads, the agent's too, or the archiver.
+    /// Checks the libraries that the archiver or every session loads, including the agent's.
     private List<String> ofSessions(SortedMap<String, String> all)
             throws IOException, InterruptedException {
         List<String> errors = new ArrayList<>();
@@ -326,7 +330,7 @@ public final class StartTrial {
         return errors;
     }
 
-    /// `pg_hba` and `pg_ident`.
+    /// Checks `pg_hba` and `pg_ident`.
     private List<String> ofLogins(ServerParameters parameters, PostgresSection wanted)
             throws IOException, InterruptedException {
         Path own = settings.configFiles().resolve("pg_hba.conf");
@@ -351,7 +355,7 @@ public final class StartTrial {
                 : wrongLines(reported, isOurs ? "pg_hba" : "parameters.hba_file");
     }
 
-    /// The second attempt; null when it took too long.
+    /// Runs the second attempt. Returns null after a timeout.
     private @Nullable String readLogins(String hbaFile, SortedMap<String, String> parameters)
             throws IOException, InterruptedException {
         SortedMap<String, String> arguments = new TreeMap<>(QUIET);
@@ -377,7 +381,7 @@ public final class StartTrial {
             Matcher at = PLACE.matcher(line);
             if (severity.matches()) {
                 last = Objects.requireNonNull(severity.group(2));
-                // Before version 16 the lines of pg_ident are told without their place.
+                // Before version 16, errors in pg_ident are reported without a line number.
                 if (last.contains("pg_ident.conf")
                         || last.startsWith("invalid regular expression")) {
                     errors.add("postgresql.pg_ident: " + shown(last));
@@ -395,15 +399,15 @@ public final class StartTrial {
         }
         if (isHbaRefused && errors.stream().noneMatch(m -> m.startsWith("postgresql." + hba))) {
             errors.add(
-                    "postgresql.%s: no server would start with it: %s"
+                    "postgresql.%s: PostgreSQL would not start with these rules: %s"
                             .formatted(hba, messages(reported)));
         }
         return errors;
     }
 
-    /// What the server has said; null when it took too long.
+    /// Returns the server's output, or null after a timeout.
     ///
-    /// @param isOnlyAsked whether it is to end before it takes memory.
+    /// @param isOnlyAsked whether the server must exit before it allocates shared memory.
     private @Nullable String begin(SortedMap<String, String> arguments, boolean isOnlyAsked)
             throws IOException, InterruptedException {
         if (isOnlyAsked && version >= REPORTS_MEMORY) {
@@ -421,14 +425,16 @@ public final class StartTrial {
         command.add(settings.binary("postgres").toString());
         command.addAll(options);
         command.addAll(List.of("-D", place.toString()));
-        // The file may name the real one.
+        // The configuration file may name the real data directory.
         arguments.put("data_directory", place.toString());
         arguments.forEach((name, value) -> command.add("--" + name + "=" + value));
         Tool trial =
                 Tool.start(command, CleanEnvironment.forTool(), place, place.resolve("trial.log"));
         if (!trial.await(TIMEOUT)) {
             trial.kill();
-            LOG.warn("It is not known whether a server would start with the settings: no answer");
+            LOG.warn(
+                    "Cannot check whether PostgreSQL would start with the settings: the trial"
+                            + " start timed out");
             return null;
         }
         String reported = trial.outputText();

@@ -22,6 +22,11 @@ import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,27 +38,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Fills the data directory with a base backup of another member. The slot is reserved first, so
-/// that the log that the copy will need is still there when it starts.
+/// that the WAL that the standby needs is still there when it starts.
 public final class BaseBackup {
 
     private static final Logger LOG = LoggerFactory.getLogger(BaseBackup.class);
 
     private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(10);
 
-    /// A large copy takes days; progress is shown, and a stop ends it.
+    /// A large base backup takes days. Progress is shown, and a stop cancels it.
     private static final Duration LIMIT = Duration.ofDays(7);
 
     private static final String DUPLICATE_OBJECT = "42710";
 
-    /// Whose output says why there is no copy.
+    /// The tools whose output explains a failed clone.
     private static final List<String> COPYING = List.of("pg_basebackup", ReplicaScript.LOG);
 
-    /// Chosen by the agent, as in Patroni.
+    /// The agent sets these options itself, as Patroni does.
     private static final List<String> NOT_FOR_USERS =
             List.of(
                     "--pgdata",
@@ -71,7 +73,7 @@ public final class BaseBackup {
 
     private static final String COMPRESSED_IN_TRANSIT = "--compress=server-";
 
-    /// What may be done with an instance that is in the way.
+    /// What may be done with an existing data directory.
     public enum ExistingData {
         REFUSED,
         MOVED_ASIDE
@@ -117,7 +119,7 @@ public final class BaseBackup {
         if (kept != null) {
             return new TaskResult.Failed(kept);
         }
-        operation.progress("asking " + source + " who it is");
+        operation.progress("checking the system identifier of " + source);
         String refused = checkSource(ownRemains ? new DataDirectory.Empty() : directory);
         if (refused == null) {
             refused = reserveSlot(operation);
@@ -139,9 +141,9 @@ public final class BaseBackup {
         return TaskResult.DONE;
     }
 
-    /// Clears the data directory, or puts it aside, where the first method wants it empty.
+    /// Empties the data directory, or moves it aside, if the first method needs it empty.
     ///
-    /// @param ownRemains whether a copy that has not ended is what is there.
+    /// @param ownRemains whether the directory contains an interrupted clone.
     private void prepareDirectory(
             RunningTask operation, List<ReplicaMethod> methods, boolean ownRemains)
             throws IOException, InterruptedException {
@@ -162,10 +164,12 @@ public final class BaseBackup {
                 instance.old().discardForSpace();
             }
         } else if (keep) {
-            LOG.info("Leaving the old data for {}", methods.getFirst().name());
+            LOG.info(
+                    "Keeping the existing data directory for the replica creation method {}",
+                    methods.getFirst().name());
         } else if (existing == ExistingData.MOVED_ASIDE) {
-            operation.progress("making room");
-            // What they have printed speaks of another copy.
+            operation.progress("moving or removing the old data directory");
+            // The existing tool logs belong to an earlier clone.
             for (String tool : COPYING) {
                 DurableFiles.remove(state.toolLog(tool));
             }
@@ -173,9 +177,9 @@ public final class BaseBackup {
         }
     }
 
-    /// Tries one way after the other.
+    /// Tries each method in order.
     ///
-    /// @return why the last one has failed, or null.
+    /// @return why the last method failed, or null.
     private @Nullable String fill(RunningTask operation, List<ReplicaMethod> methods)
             throws IOException, InterruptedException {
         if (methods.isEmpty()) {
@@ -188,19 +192,19 @@ public final class BaseBackup {
             if (i > 0 && !method.keepData()) {
                 wipe();
             }
-            operation.progress("creating the replica by " + method.name());
+            operation.progress("creating the standby with " + method.name());
             Tool.ToolResult result =
                     method.isBaseBackup()
                             ? copy(operation)
                             : new ReplicaScript(instance, method).run(upstream, operation);
             if (ReplicaScript.hasMade(instance, result)) {
-                LOG.info("The replica has been created by {}", method.name());
+                LOG.info("Created the standby with {}", method.name());
                 return null;
             }
             failure = ReplicaScript.failure(method, result, reason(result));
             LOG.warn("{}", failure);
         }
-        return failure == null ? "no method is left" : failure;
+        return failure == null ? "no replica creation method is left to try" : failure;
     }
 
     private boolean ranOutOfSpace() throws IOException {
@@ -213,13 +217,13 @@ public final class BaseBackup {
         return false;
     }
 
-    /// pg_basebackup passes on what the source says of its own disk, too.
+    /// pg_basebackup also relays errors about the disk of the source.
     private static boolean isLocalDiskFull(String line) {
         return line.contains("No space left on device")
                 && !(line.startsWith("pg_basebackup:") && line.contains("ERROR: "));
     }
 
-    /// Removes what another copy has begun.
+    /// Removes the files of an earlier, incomplete clone.
     private void wipe() throws IOException, InterruptedException {
         DataFiles.wipe(
                 instance.settings().dataDirectory(),
@@ -227,10 +231,10 @@ public final class BaseBackup {
         tablespaces.removeRemains();
     }
 
-    /// Makes a standby of a copy that is whole.
+    /// Turns a complete clone into a standby.
     static void becomesStandby(InstanceParts instance) throws IOException {
         instance.processes().resolveAgain();
-        // Before the mark goes: without this file the copy would look like a primary.
+        // This must precede the removal of the mark, or the clone would look like a primary.
         DurableFiles.replace(instance.settings().dataDirectory().resolve("standby.signal"), "");
         instance.state().follower();
         instance.state().unmark(Mark.CLONE);
@@ -242,14 +246,15 @@ public final class BaseBackup {
         tablespaces.markComplete();
         becomesStandby(instance);
         if (slotOn == null) {
-            // It is not going to stream, so nothing better will be known of it.
+            // The clone is not going to stream, so there is no later confirmation to wait for.
             instance.old().discard();
         }
     }
 
-    /// Nothing is removed for a source that is gone, or is another cluster's.
+    /// Checks the source first, so that no data is removed if the source is unreachable or belongs
+    /// to another cluster.
     ///
-    /// @return why the source is not to be copied, or null.
+    /// @return why the source must not be cloned, or null.
     private @Nullable String checkSource(DataDirectory directory) {
         DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
@@ -261,16 +266,20 @@ public final class BaseBackup {
             String system = row.getString("systemid");
             return directory instanceof DataDirectory.Ready ready
                             && !ready.control().system().value().equals(system)
-                    ? source + " (" + upstream + ") belongs to another cluster, " + system
+                    ? source
+                            + " ("
+                            + upstream
+                            + ") belongs to another cluster, with the system identifier "
+                            + system
                     : null;
         } catch (SQLException failure) {
             return Sessions.explain(failure, role, "replication", upstream);
         }
     }
 
-    /// The size of all databases of the source; zero when it is not told.
+    /// Returns the size of all databases of the source, or zero if it is unknown.
     private long sourceBytes() {
-        // Members let it in from afar, and often not the superuser.
+        // Members accept remote logins of this role, but often not of the superuser.
         DatabaseRole role = instance.settings().roles().forRewind();
         try (Connection connection =
                         instance.sessions()
@@ -293,7 +302,7 @@ public final class BaseBackup {
         if (on == null || !instance.configuration().dynamic().useSlots()) {
             return null;
         }
-        operation.progress("reserving a slot on " + on);
+        operation.progress("reserving a replication slot on " + on);
         DatabaseRole role = instance.settings().roles().replication();
         try (Connection connection =
                         instance.sessions()
@@ -312,8 +321,8 @@ public final class BaseBackup {
         }
     }
 
-    /// A slot from before may have lost the WAL that it held, and would be refused; none of it is
-    /// wanted any more.
+    /// Drops an earlier slot, which may have lost its WAL and would then be refused. The clone
+    /// needs none of that WAL.
     private void dropSlot(Statement statement) {
         try {
             statement.execute(

@@ -8,6 +8,10 @@ import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The tablespaces of a base backup that has not ended. pg_basebackup leaves them behind when it
-/// fails, refuses places that are not empty, and writes the links that lead to them last: without a
-/// note of them no later copy would ever begin.
+/// Tracks the tablespaces of an unfinished base backup. pg_basebackup leaves them behind when it
+/// fails, refuses directories that are not empty, and writes the links to them last. Without this
+/// record, no later base backup could start.
 final class CopiedTablespaces {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopiedTablespaces.class);
@@ -36,7 +38,7 @@ final class CopiedTablespaces {
     /// An equals sign that belongs to a path has a backslash before it.
     private static final Pattern BETWEEN_PATHS = Pattern.compile("(?<!\\\\)=");
 
-    /// pg_basebackup shows progress only when it has found every place empty.
+    /// pg_basebackup shows progress only after it has found every target directory empty.
     private static final Pattern PROGRESS = Pattern.compile("\\d+/\\d+ kB \\(");
 
     private final InstanceParts instance;
@@ -48,13 +50,13 @@ final class CopiedTablespaces {
     /// To be called before pg_basebackup starts.
     void expect(Upstream source) throws IOException {
         StateDirectory state = instance.state();
-        // It speaks of another copy, which may have had other places.
+        // The log belongs to an earlier base backup, which may have had other tablespaces.
         DurableFiles.remove(log());
         state.copiesTablespaces(places(source));
     }
 
-    /// Removes what a copy that has failed has left in its places. What was there before it, and
-    /// made it refuse, stays.
+    /// Removes what a failed base backup left in the tablespace directories. Files that were
+    /// already there, and made pg_basebackup refuse to start, are kept.
     void removeRemains() throws IOException, InterruptedException {
         StateDirectory state = instance.state();
         List<Path> places = state.copiedTablespaces();
@@ -65,9 +67,9 @@ final class CopiedTablespaces {
         if (reported != null && PROGRESS.matcher(reported).find()) {
             String major = Integer.toString(instance.directory().serverMajor());
             for (Path place : places) {
-                LOG.info("Removing what a copy that has not ended has left in {}", place);
+                LOG.info("Removing the files that an interrupted base backup left in {}", place);
                 if (Files.isDirectory(place)) {
-                    // Whatever else has come there since is somebody else's.
+                    // Other files that have appeared there since do not belong to this server.
                     DataFiles.wipeTablespace(place, major);
                 }
             }
@@ -75,7 +77,7 @@ final class CopiedTablespaces {
         state.copiesTablespaces(List.of());
     }
 
-    /// The copy is whole: its links lead to them now.
+    /// Forgets the tablespaces, because the complete base backup has links to them.
     void markComplete() throws IOException {
         instance.state().copiesTablespaces(List.of());
     }
@@ -85,7 +87,7 @@ final class CopiedTablespaces {
     }
 
     private List<Path> places(Upstream source) {
-        // Members let it in from afar, and often not the superuser.
+        // Members accept remote logins of this role, but often not of the superuser.
         DatabaseRole role = instance.settings().roles().forRewind();
         List<Path> places = new ArrayList<>();
         try (Connection connection =
@@ -97,7 +99,8 @@ final class CopiedTablespaces {
                                 "SELECT pg_catalog.pg_tablespace_location(oid)"
                                         + " FROM pg_catalog.pg_tablespace")) {
             while (rows.next()) {
-                // Those of initdb have none, and some of tests are inside the data directory.
+                // Built-in tablespaces have no location, and in-place ones are in the data
+                // directory.
                 if (rows.getString(1).startsWith("/")) {
                     places.add(mapped(rows.getString(1), instance.settings().basebackupOptions()));
                 }

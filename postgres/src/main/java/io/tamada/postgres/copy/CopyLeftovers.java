@@ -5,19 +5,21 @@ import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// What lies in the data directory after a pg_basebackup that has not ended. The next one removes
-/// it; but an operator may have restored a backup there meanwhile, and that is nobody's to remove.
+/// Checks what is in the data directory after an interrupted pg_basebackup. The next attempt
+/// removes it, unless an operator has restored a backup there in the meantime.
 final class CopyLeftovers {
 
     private static final String OPTION = "--label=";
 
-    /// The label that tells our copies from every other backup.
+    /// The label that distinguishes the agent's base backups from all others.
     private static final String LABEL = "copied by tamada";
 
     private CopyLeftovers() {}
@@ -29,12 +31,12 @@ final class CopyLeftovers {
                 : List.of(OPTION + LABEL);
     }
 
-    /// Why what is there is not removed, with what to type; null when it may be. The control file
-    /// comes last in a copy, and goes first when one is removed; a server leaves its options, and
-    /// every backup of a running one has a label.
+    /// Returns why the contents must be kept, with the commands to run, or null if they may be
+    /// removed. The control file is the last file of a base backup and the first to be removed. A
+    /// server that has run leaves `postmaster.opts`, and every online backup has a label.
     ///
-    /// @param methods the user's own ways to make a copy. What they leave may have the label and
-    ///     the options of the server that it is of, as old as they are there.
+    /// @param methods the custom replica creation methods. Their output may have the label and the
+    ///     `postmaster.opts` of the source server, with the original modification times.
     static @Nullable String whyKept(
             InstanceSettings settings, StateDirectory state, List<ReplicaMethod> methods)
             throws IOException {
@@ -67,7 +69,9 @@ final class CopyLeftovers {
                                                                 state.markFile(Mark.CLONE)))
                                         > 0);
         return isAnothers || hasRun
-                ? "%s holds an instance that is not the copy which was broken off here; nothing was changed. To run on it: rm %s. To have it copied anew: mv %s %s.old"
+                ? ("%s contains a database cluster that is not the interrupted base"
+                                + " backup; nothing was changed. To use this data, run: rm %s. To"
+                                + " re-clone the member, run: mv %s %s.old")
                         .formatted(data, state.markFile(Mark.CLONE), data, data)
                 : null;
     }

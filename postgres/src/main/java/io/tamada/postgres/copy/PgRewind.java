@@ -34,6 +34,11 @@ import io.tamada.postgres.server.StaleLock;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,11 +52,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Takes a former primary back to where the leader's history left its own, by pg_rewind.
+/// Rewinds a former primary with pg_rewind to the point where it diverged from the leader.
 public final class PgRewind {
 
     private static final Logger LOG = LoggerFactory.getLogger(PgRewind.class);
@@ -59,7 +61,7 @@ public final class PgRewind {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofHours(12);
 
-    /// The source makes its first checkpoint by itself; we only ask for it.
+    /// The source runs its first checkpoint by itself; the agent only requests it earlier.
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(60);
 
     private static final long CHECKPOINT_ROUND_MILLIS = 200;
@@ -67,7 +69,7 @@ public final class PgRewind {
     /// pg_rewind prints this line when it begins to change the target.
     private static final String CHANGES_BEGIN = "rewinding from last common checkpoint";
 
-    /// What pg_rewind prints, and then ends well, when the target's line leads to the source's.
+    /// pg_rewind prints this and succeeds if the target has not diverged from the source.
     private static final String NOTHING_TO_DO = "no rewind required";
 
     private static final int FIRST_WITH_CONFIG_FILE_OPTION = 15;
@@ -76,7 +78,7 @@ public final class PgRewind {
     private final MemberName source;
     private final Upstream upstream;
 
-    /// Where the source's role may read its files.
+    /// The database in which the role may read the files of the source.
     private String database = LocalAccess.DEFAULT_DATABASE;
 
     public PgRewind(InstanceParts instance, MemberName source, Upstream upstream) {
@@ -97,7 +99,8 @@ public final class PgRewind {
         DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
         boolean continued = state.marked() == Mark.REWIND;
         if (!continued && !(directory instanceof DataDirectory.Ready)) {
-            return new TaskResult.Failed("there is no instance to rewind: " + directory);
+            return new TaskResult.Failed(
+                    "there is no usable data directory to rewind: " + directory);
         }
         Timeline timeline;
         switch (checkSource(operation)) {
@@ -111,7 +114,9 @@ public final class PgRewind {
         if (!continued
                 && directory instanceof DataDirectory.Ready data
                 && (isStandbyOn(timeline, data) || hasNothingOfItsOwn(operation, data, timeline))) {
-            LOG.info("Nothing is to be rewound: all that was written here {} has, too", source);
+            LOG.info(
+                    "pg_rewind is not needed: {} has all WAL that was written on this member",
+                    source);
             return follows();
         }
         Path standby = instance.settings().dataDirectory().resolve("standby.signal");
@@ -129,7 +134,7 @@ public final class PgRewind {
         state.markRewind(timeline, halfRewound);
         state.noFollower();
         boolean wasStandby = DurableFiles.remove(standby);
-        operation.progress("rewinding against " + source);
+        operation.progress("running pg_rewind against " + source);
         Map<String, String> environment = CleanEnvironment.forTool();
         environment.putAll(
                 StaleLock.pretendAncestor(
@@ -159,19 +164,21 @@ public final class PgRewind {
         }
         if (halfRewound && rewind.outputText().contains(NOTHING_TO_DO)) {
             return new TaskResult.Failed(
-                    "an earlier pg_rewind to another timeline has changed files here and did not"
-                            + " end; against "
+                    "an earlier pg_rewind to another timeline was interrupted after it had"
+                            + " changed files; against "
                             + source
-                            + " pg_rewind finds nothing to do, so they would stay mixed: the"
-                            + " directory needs a new copy");
+                            + " pg_rewind finds nothing to do, so the data directory"
+                            + " would stay inconsistent: the member must"
+                            + " be re-cloned with tamada reinit --member "
+                            + instance.settings().memberName());
         }
         return done();
     }
 
-    /// Before PostgreSQL 15 pg_rewind cannot be told where the configuration is, and looks among
-    /// the data, as for the recovery of a server that has crashed.
+    /// Before PostgreSQL 15, pg_rewind has no option for the configuration file. It looks in the
+    /// data directory, for example when it recovers a crashed server.
     ///
-    /// @return the file that was made for it; null when none is needed.
+    /// @return the temporary file, or null if none is needed.
     private @Nullable Path temporaryConfiguration() throws IOException, InterruptedException {
         InstanceSettings settings = instance.settings();
         Path file = settings.dataDirectory().resolve("postgresql.conf");
@@ -199,8 +206,9 @@ public final class PgRewind {
         return TaskResult.DONE;
     }
 
-    /// pg_rewind does nothing for a standby on its source's timeline. One that has crashed it would
-    /// recover first, which leaves a checkpoint of its own in the middle of the source's line.
+    /// pg_rewind does nothing for a standby on the timeline of its source. If the standby has
+    /// crashed, pg_rewind would recover it first, and that would write a local checkpoint into the
+    /// source's timeline.
     private static boolean isStandbyOn(Timeline timeline, DataDirectory.Ready data) {
         ControlData control = data.control();
         return data.standbySignal()
@@ -210,9 +218,9 @@ public final class PgRewind {
                                 control.minRecoveryTimeline(), control.timeline()));
     }
 
-    /// Runs the recovery of a primary that has crashed, or was set back to a snapshot. pg_rewind
-    /// would recover it first. That ends with a checkpoint, which is not on the source's line, and
-    /// which pg_rewind overlooks where it lies before the point at which the source took over.
+    /// Whether a primary that has crashed, or was restored from a snapshot, has no WAL past the
+    /// fork point. pg_rewind would recover it first. That recovery writes a checkpoint that the
+    /// source does not have, and pg_rewind overlooks it if it is before the fork point.
     private boolean hasNothingOfItsOwn(
             RunningTask operation, DataDirectory.Ready data, Timeline timeline)
             throws IOException, InterruptedException {
@@ -228,25 +236,27 @@ public final class PgRewind {
                         == WalPastFork.WalExtent.WITHIN;
     }
 
-    /// Whether a rewind that did not end has written all that it had to: the control file comes
-    /// last, and from then on says that WAL has to be replayed. Another pg_rewind would replay what
-    /// is here, which is less than that, and take the directory for whole.
+    /// Whether an interrupted rewind has written all its files. The control file is written last,
+    /// and then says that WAL must be replayed. Another pg_rewind would replay only the local WAL,
+    /// which is not enough, and would treat the directory as consistent.
     private boolean hasWrittenAll() throws IOException, InterruptedException {
         return new ControlFile(instance.settings()).read()
                         instanceof ControlFile.Parsed(ControlData control, _, _)
                 && control.state() == ControlState.IN_ARCHIVE_RECOVERY;
     }
 
-    /// What was left to do is the flush to disk.
+    /// Completes an interrupted rewind by flushing its files to disk.
     private TaskResult flushed(RunningTask operation, Timeline timeline)
             throws IOException, InterruptedException {
         if (!instance.state().isRewindTo(timeline) || !instance.state().isRewindOfThisBoot()) {
             return new TaskResult.Failed(
-                    "an earlier pg_rewind was broken off at its end, and since then the machine has"
-                            + " been started anew or the timeline has changed: the directory needs"
-                            + " a new copy");
+                    "an earlier pg_rewind was interrupted before it had flushed its changes"
+                            + " to disk, and since then the machine has rebooted or the timeline has"
+                            + " changed: the member must"
+                            + " be re-cloned with tamada reinit --member "
+                            + instance.settings().memberName());
         }
-        operation.progress("flushing what an earlier pg_rewind has written");
+        operation.progress("flushing the changes of an earlier pg_rewind to disk");
         Tool.ToolResult flushed = operation.finish(flush(), LIMIT);
         if (!flushed.succeeded()) {
             return operation.isCancelled()
@@ -256,9 +266,9 @@ public final class PgRewind {
         return done();
     }
 
-    /// pg_rewind has noted the source's insert position as the one from which the copy is whole.
-    /// When the source is idle and has just begun a new segment, that lies behind a page header
-    /// that is not written until the next record is; the standby would not answer until then.
+    /// pg_rewind records the source's insert position as the minimum recovery point. If the source
+    /// is idle and has just started a new segment, that position is behind a page header that is
+    /// written only with the next record. The standby would not accept connections until then.
     private void haveSomethingWritten() {
         DatabaseRole role = instance.settings().roles().forRewind();
         try (Connection connection =
@@ -284,10 +294,9 @@ public final class PgRewind {
                 instance.state().toolLog("initdb"));
     }
 
-    /// Whether a rewind that did not end got as far as changing files. pg_rewind writes the control
-    /// file last, so a later run sees the directory as it was before, and against another source
-    /// it may take it for whole. Against the same timeline it takes it for whole only when the
-    /// control file was written too.
+    /// Whether an interrupted rewind has changed files. pg_rewind writes the control file last, so
+    /// a later run sees the old state, and may treat the directory as consistent with another
+    /// source. With the same timeline, it does so only if the control file was written too.
     private static boolean hasChangedFiles(StateDirectory state) throws IOException {
         String printed = DurableFiles.readOrNull(state.toolLog("pg_rewind"));
         return state.isMarkedChanged() || (printed != null && printed.contains(CHANGES_BEGIN));
@@ -311,7 +320,7 @@ public final class PgRewind {
         if (settings.configDirectory() != null && major >= FIRST_WITH_CONFIG_FILE_OPTION) {
             command.add("--config-file=" + instance.configuration().files().main());
         }
-        // pg_rewind refuses the option where the files that it reads say nothing.
+        // pg_rewind refuses the option if the files that it reads set no restore_command.
         String restore =
                 new ConfiguredSettings(settings, instance.state(), "backup-settings")
                         .of("restore_command");
@@ -332,7 +341,7 @@ public final class PgRewind {
     private RewindSource checkSource(RunningTask operation) throws InterruptedException {
         DatabaseRole role = instance.settings().roles().forRewind();
         String key = instance.settings().roles().rewind() == null ? "superuser" : "rewind";
-        operation.progress("asking " + source + " for a checkpoint");
+        operation.progress("requesting a checkpoint from " + source);
         try (Connection connection =
                 instance.sessions()
                         .remote(upstream, role, SessionKind.ORDINARY, RESPONSE_TIMEOUT)) {
@@ -362,7 +371,8 @@ public final class PgRewind {
                     source
                             + " ("
                             + upstream
-                            + ") has made no checkpoint on its timeline within "
+                            + ") has not completed a checkpoint on its new timeline"
+                            + " within "
                             + CHECKPOINT_TIMEOUT.toSeconds()
                             + " s");
         } catch (SQLException failure) {
@@ -390,7 +400,8 @@ public final class PgRewind {
         }
     }
 
-    /// Asks as the superuser; where that fails, the leader's own checkpoint is waited for.
+    /// Requests a checkpoint as the superuser. If that fails, the caller waits for the leader's own
+    /// checkpoint.
     private void requestCheckpoint() {
         DatabaseRole superuser = instance.settings().roles().superuser();
         try (Connection connection =

@@ -10,6 +10,9 @@ import io.tamada.postgres.operation.RunningLeftovers;
 import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +22,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/// One of the user's own ways to make a replica (`create_replica_methods`), with the arguments that
-/// Patroni gives it.
+/// Runs one custom replica creation method (`create_replica_methods`), with the arguments that
+/// Patroni passes.
 final class ReplicaScript {
 
-    /// A large copy takes days; a stop ends it.
+    /// A large clone takes days. A stop cancels it.
     private static final Duration LIMIT = Duration.ofDays(7);
 
-    /// The name of what the latest one has printed.
+    /// The name of the log of the latest run.
     static final String LOG = "create-replica";
 
     private final InstanceParts instance;
@@ -39,19 +41,19 @@ final class ReplicaScript {
         this.method = method;
     }
 
-    /// Whether a method has made an instance.
+    /// Whether a method has created a data directory.
     static boolean hasMade(InstanceParts instance, Tool.ToolResult result) {
         return result.succeeded()
                 && Files.exists(instance.settings().dataDirectory().resolve("global/pg_control"));
     }
 
-    /// Why it has made none.
+    /// Describes why a method has not created a data directory.
     ///
-    /// @param reason what the program has said.
+    /// @param reason the output of the command.
     static String failure(ReplicaMethod method, Tool.ToolResult result, String reason) {
         return method.name()
                 + (result.succeeded()
-                        ? " has left no instance"
+                        ? " exited successfully, but did not create a data directory"
                         : " has failed with exit code " + result.exitCode() + ": " + reason);
     }
 

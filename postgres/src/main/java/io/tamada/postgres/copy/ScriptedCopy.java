@@ -11,14 +11,16 @@ import io.tamada.postgres.operation.RunningLeftovers;
 import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.operation.TaskResult;
 import io.tamada.postgres.server.InstanceParts;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes a standby while nobody leads, by those of the user's methods that need no leader: a
-/// restore from an archive.
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Creates a standby while the cluster has no leader, with the custom methods that need none, such
+/// as a restore from an archive.
 public final class ScriptedCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptedCopy.class);
@@ -53,7 +55,7 @@ public final class ScriptedCopy {
         state.noFollower();
         state.mark(Mark.CLONE);
         state.bootstrapDone();
-        String failure = "no method of create_replica_methods has no_leader";
+        String failure = "no method in create_replica_methods has no_leader set";
         for (ReplicaMethod method : methods) {
             if (operation.isCancelled()) {
                 break;
@@ -61,10 +63,10 @@ public final class ScriptedCopy {
             if (!method.keepData()) {
                 DataFiles.wipe(data);
             }
-            operation.progress("creating the replica by " + method.name());
+            operation.progress("creating the standby with " + method.name());
             Tool.ToolResult result = new ReplicaScript(instance, method).run(null, operation);
             if (ReplicaScript.hasMade(instance, result)) {
-                LOG.info("The replica has been created by {}", method.name());
+                LOG.info("Created the standby with {}", method.name());
                 BaseBackup.becomesStandby(instance);
                 return TaskResult.DONE;
             }

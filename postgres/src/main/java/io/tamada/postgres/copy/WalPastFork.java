@@ -8,14 +8,15 @@ import io.tamada.platform.process.Tool;
 import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.InstanceSettings;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Whether a primary that was not shut down in order has written past the point at which its
-/// timeline ended for the others. Its control file does not say, and its own recovery would add a
-/// checkpoint; pg_waldump reads as far as recovery would, and changes nothing.
+/// Determines whether a primary that was not shut down cleanly has written WAL past the fork point
+/// of its timeline. The control file does not show this, and crash recovery would add a checkpoint.
+/// pg_waldump reads as far as recovery would, and changes nothing.
 final class WalPastFork {
 
     private static final Duration LIMIT = Duration.ofHours(1);
@@ -46,7 +47,7 @@ final class WalPastFork {
             return WalExtent.BEYOND;
         }
         Timeline timeline = control.timeline();
-        operation.progress("reading its own WAL up to " + point);
+        operation.progress("reading the local WAL up to " + point);
         WalExtent upTo =
                 read(
                         operation,
@@ -57,7 +58,7 @@ final class WalPastFork {
                 : upTo;
     }
 
-    /// @return `BEYOND` when all that was asked for is there.
+    /// @return `BEYOND` if the whole range exists.
     private WalExtent read(RunningTask operation, Timeline timeline, List<String> range)
             throws IOException, InterruptedException {
         InstanceSettings settings = instance.settings();

@@ -4,6 +4,7 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -44,11 +45,11 @@ public final class DrillTable implements AutoCloseable {
                 CREATE SCHEMA tamada_drill; CREATE TABLE tamada_drill.writes (id uuid);
                 GRANT USAGE ON SCHEMA tamada_drill TO tamada_drill; GRANT INSERT ON tamada_drill.writes TO tamada_drill""");
         } catch (SQLException failure) {
-            throw failed("made", failure);
+            throw failed("created", failure);
         }
     }
 
-    /// A writer's session, by the first of these servers or poolers that leads to a primary.
+    /// Opens a writer's session on the first server or pooler that routes to a primary.
     Connection connect(List<Upstream> places) throws SQLException {
         return primary(places, role);
     }
@@ -90,7 +91,7 @@ public final class DrillTable implements AutoCloseable {
     public void close() throws IOException {
         try (Connection session = primary(servers, superuser);
                 Statement statement = session.createStatement()) {
-            // Poolers keep sessions of the role, which would outlive it.
+            // Poolers keep sessions of the role, which would survive DROP ROLE.
             statement.execute(
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'tamada_drill';"
                             + DROP);

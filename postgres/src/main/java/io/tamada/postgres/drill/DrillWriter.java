@@ -1,6 +1,7 @@
 package io.tamada.postgres.drill;
 
 import io.tamada.core.postgres.Upstream;
+
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,7 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Writes one row after the other, and connects anew when it has to.
+/// Inserts one row after another, and reconnects when necessary.
 public final class DrillWriter {
 
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(10);
@@ -25,12 +26,12 @@ public final class DrillWriter {
     private final List<Upstream> places;
     private final List<String> acknowledged = new ArrayList<>();
     private volatile boolean ended;
-    private volatile String problem = "no answer";
+    private volatile String problem = "no response";
     private long lastNanos;
     private long longestNanos;
     private int failed;
 
-    /// @param places servers or poolers, of which it takes the first that leads to a primary.
+    /// @param places servers or poolers; the writer uses the first one that routes to a primary.
     public DrillWriter(DrillTable table, List<Upstream> places) {
         this.table = table;
         this.places = places;
@@ -76,7 +77,7 @@ public final class DrillWriter {
         }
     }
 
-    /// Waits for so many more acknowledged writes.
+    /// Waits for this many more acknowledged writes.
     public synchronized void awaitWrites(int more, Duration timeout)
             throws IOException, InterruptedException {
         int wanted = acknowledged.size() + more;
@@ -84,7 +85,7 @@ public final class DrillWriter {
         while (acknowledged.size() < wanted) {
             if (System.nanoTime() - endNanos > 0) {
                 throw new IOException(
-                        "the drill cannot write at %s: %s".formatted(places, problem));
+                        "the drill cannot write to %s: %s".formatted(places, problem));
             }
             TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
         }

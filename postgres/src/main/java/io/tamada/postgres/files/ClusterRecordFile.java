@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -13,6 +14,11 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -28,15 +34,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The record of the cluster in a file beside the data directory, written by a thread of its own:
-/// a disk that hangs must not hold the loop.
+/// Stores the cluster record in a file next to the data directory. A separate thread writes it,
+/// because a hung disk must not block the HA loop.
 ///
-/// It is bound to the scope and the member's name; one that lies under other names says nothing.
-/// It is put aside, and found again when the configuration has its names again.
+/// The record is bound to the scope and the member name. A record with other names is ignored and
+/// moved aside. It is used again when the configuration has those names again.
 public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecordFile.class);
@@ -73,7 +76,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         this.thread = Thread.ofPlatform().name("cluster-record").daemon().unstarted(this::write);
     }
 
-    /// Reads what an earlier life has left, and is ready to write.
+    /// Reads the record of the previous run of the agent, and starts the writer thread.
     public void open() throws IOException {
         putAside(DurableFiles.readOrNull(file));
         String text = DurableFiles.readOrNull(file);
@@ -85,8 +88,8 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         thread.start();
     }
 
-    /// What the agent of a member has left, for those who only look; null when there is nothing
-    /// that can be read.
+    /// Reads the stored record of a member without changing it. Returns null if there is no
+    /// readable record.
     public static @Nullable ClusterRecord stored(
             Path stateDirectory, String scope, MemberName member) {
         Path file = stateDirectory.resolve(FILE);
@@ -99,16 +102,18 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         }
     }
 
-    /// Another's record makes room, and this member's own that did so once comes back.
+    /// Moves the record of another member aside, and restores this member's own record if it was
+    /// moved aside earlier.
     private void putAside(@Nullable String text) throws IOException {
         Owner owner = text == null ? null : ownerOf(text);
         Owner us = new Owner(scope, member.value());
         if (owner != null && !owner.equals(us)) {
             Path other = file.resolveSibling(owner.asideName());
             LOG.warn(
-                    "{} is the record of the member {} of {}, and the configuration says that this"
-                            + " is {} of {} (name and scope). It is not used; it is kept as {}, and"
-                            + " counts again when they are put right",
+                    "{} is the cluster record of member {} in cluster {}, but the"
+                            + " configuration names this member {} in cluster {} (the settings name and"
+                            + " scope). The record is ignored and kept as {}. It is used again if you"
+                            + " change the settings back",
                     file,
                     owner.member(),
                     owner.scope(),
@@ -119,7 +124,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         }
         Path own = file.resolveSibling(us.asideName());
         if (Files.exists(own) && !Files.exists(file)) {
-            LOG.info("{} is the record of this member and counts again", own);
+            LOG.info("Using {} again, because it is the cluster record of this member", own);
             move(own, file);
         }
     }
@@ -129,7 +134,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         DurableFiles.syncDirectory(Objects.requireNonNull(to.toAbsolutePath().getParent()));
     }
 
-    /// Whose record it is.
+    /// The member that a record belongs to.
     private record Owner(String scope, String member) {
 
         String asideName() {
@@ -141,7 +146,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         }
     }
 
-    /// Null when the text names none.
+    /// Returns null if the text names no owner.
     private static @Nullable Owner ownerOf(String text) {
         try {
             JsonNode json = JSON.readTree(text);
@@ -174,7 +179,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         return durable.get();
     }
 
-    /// Writes what waits, if the disk lets it.
+    /// Writes the pending record, unless the disk is too slow.
     @Override
     public void close() {
         closed = true;
@@ -207,7 +212,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
                 if (!complained) {
                     complained = true;
                     LOG.warn(
-                            "cannot keep the record: {}",
+                            "Cannot save the cluster record: {}",
                             failure instanceof IOException io
                                     ? FileFailure.text(io)
                                     : failure.toString());
@@ -220,9 +225,9 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         }
     }
 
-    /// The dynamic configuration where Patroni has it: a Patroni that takes the instance over, and
-    /// tools that look there, would find an old one. Only beside a server that runs: pg_rewind
-    /// fails when a file vanishes that it has listed.
+    /// Writes the dynamic configuration where Patroni keeps it. Otherwise a Patroni agent that
+    /// takes over, or a tool that reads the file, would find an old version. The file is written
+    /// only while the server runs, because pg_rewind fails if a file that it has listed vanishes.
     private void keepForPatroni(ClusterRecord record) {
         String config = record.configJson();
         if (config == null || !Files.exists(dataDirectory.resolve("postmaster.pid"))) {
@@ -231,7 +236,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         try {
             DurableFiles.replace(dataDirectory.resolve(PATRONIS_FILE), config);
         } catch (IOException failure) {
-            LOG.warn("cannot write {}: {}", PATRONIS_FILE, FileFailure.text(failure));
+            LOG.warn("Cannot write {}: {}", PATRONIS_FILE, FileFailure.text(failure));
         }
     }
 
@@ -274,18 +279,18 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a JSON tree always has a text", impossible);
+            throw new IllegalStateException("a JSON tree can always be serialized", impossible);
         }
     }
 
-    /// Null when the text is no record of this member.
+    /// Returns null if the text is not a record of this member.
     private static @Nullable ClusterRecord decode(
             String text, Path file, String scope, MemberName member) {
         try {
             JsonNode json = JSON.readTree(text);
             if (!scope.equals(json.path("scope").asText())
                     || !member.value().equals(json.path("member").asText())) {
-                LOG.warn("{} does not say that it is this member's; it is not used", file);
+                LOG.warn("Ignoring {}, because it is not the cluster record of this member", file);
                 return null;
             }
             SortedMap<String, String> members = new TreeMap<>();

@@ -3,14 +3,15 @@ package io.tamada.postgres.files;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.settings.InstanceSettings;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// What the configuration files of an instance say, `postgresql.auto.conf` and included ones among
-/// them, as the server's own program reads them (`postgres -C`). The server need not run.
+/// Reads parameters from the configuration files, including `postgresql.auto.conf` and included
+/// files, with `postgres -C`. The server does not have to be running.
 public final class ConfiguredSettings {
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
@@ -18,7 +19,7 @@ public final class ConfiguredSettings {
     private final InstanceSettings settings;
     private final Path log;
 
-    /// @param log of its own for each of these: two may ask at once.
+    /// @param log a name that is unique to the caller, because two callers may run concurrently.
     public ConfiguredSettings(InstanceSettings settings, StateDirectory state, String log) {
         this.settings = settings;
         this.log = state.toolLog(log);
@@ -33,15 +34,15 @@ public final class ConfiguredSettings {
                 : Files.exists(inData) ? inData : Path.of("/dev/null");
     }
 
-    /// Empty where it is not set.
+    /// Returns the value, or an empty string if the parameter is not set.
     ///
-    /// @throws IOException when the files cannot be read, with the server's reason.
+    /// @throws IOException if the files cannot be read, with the server's reason.
     public String of(String name) throws IOException, InterruptedException {
         Tool question =
                 Tool.start(
                         List.of(
                                 settings.binary("postgres").toString(),
-                                // In the first place it is answered for root, too.
+                                // As the first argument, -C also works for root.
                                 "-C",
                                 name,
                                 "-D",
@@ -53,7 +54,7 @@ public final class ConfiguredSettings {
                         log);
         if (!question.await(RESPONSE_TIMEOUT)) {
             question.kill();
-            throw new IOException("postgres -C " + name + " does not answer");
+            throw new IOException("postgres -C " + name + " timed out");
         }
         if (!question.result().succeeded()) {
             throw new IOException(

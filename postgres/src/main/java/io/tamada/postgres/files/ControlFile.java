@@ -7,12 +7,14 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `global/pg_control` by way of pg_controldata, which knows its version's layout and
 /// checks the checksum.
@@ -35,9 +37,9 @@ public final class ControlFile {
 
     sealed interface ControlFileResult {}
 
-    /// @param standbyMinimums what a standby needs at the least, by parameter.
-    /// @param segment the WAL file from which recovery would begin: after a shutdown in order that
-    ///     of the shutdown checkpoint.
+    /// @param standbyMinimums the lowest values that a standby may have, by parameter.
+    /// @param segment the WAL file at which recovery would start. After a clean shutdown, it
+    ///     contains the shutdown checkpoint.
     public record Parsed(
             ControlData data, SortedMap<String, Integer> standbyMinimums, @Nullable String segment)
             implements ControlFileResult {}
@@ -73,7 +75,7 @@ public final class ControlFile {
         if (!process.waitFor(TIMEOUT)) {
             process.destroyForcibly();
             return new Unreadable(
-                    "pg_controldata did not end within " + TIMEOUT.toSeconds() + " s");
+                    "pg_controldata did not finish within " + TIMEOUT.toSeconds() + " s");
         }
         String text =
                 new String(
@@ -120,7 +122,7 @@ public final class ControlFile {
                     values.get("Latest checkpoint's REDO WAL file"));
         } catch (IllegalArgumentException unexpected) {
             return new Unreadable(
-                    "pg_controldata answered unexpectedly: " + unexpected.getMessage());
+                    "unexpected output from pg_controldata: " + unexpected.getMessage());
         }
     }
 

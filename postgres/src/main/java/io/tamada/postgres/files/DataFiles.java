@@ -1,6 +1,11 @@
 package io.tamada.postgres.files;
 
 import io.tamada.platform.files.DurableFiles;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -8,19 +13,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Deletes an instance's files, with what lies behind its links.
+/// Deletes the files of a server, including those behind its symbolic links.
 public final class DataFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFiles.class);
 
     private DataFiles() {}
 
-    /// Makes an empty directory one that initdb and pg_basebackup take, and the server after them:
-    /// without what a new file system brings with it, and closed to others.
+    /// Prepares an empty directory for initdb, pg_basebackup and the server: removes the
+    /// `lost+found` of a new file system, and restricts the permissions.
     public static void prepare(Path dataDirectory) throws IOException {
         if (!Files.isDirectory(dataDirectory)) {
             return;
@@ -28,7 +30,11 @@ public final class DataFiles {
         try {
             Files.deleteIfExists(dataDirectory.resolve("lost+found"));
         } catch (IOException notEmpty) {
-            LOG.warn("{} has to go first: {}", dataDirectory.resolve("lost+found"), notEmpty);
+            LOG.warn(
+                    "Cannot remove {}. Remove it manually, because the data directory must be"
+                            + " empty: {}",
+                    dataDirectory.resolve("lost+found"),
+                    notEmpty);
         }
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(dataDirectory);
         if (!PosixFilePermissions.fromString("rwxr-x---").containsAll(permissions)) {
@@ -42,14 +48,14 @@ public final class DataFiles {
         wipe(dataDirectory, null);
     }
 
-    /// The same for what a copy has begun.
+    /// Like [#wipe(Path)], but also for an incomplete base backup.
     ///
-    /// @param copiedMajor the version of what was copied, should it not have come that far.
+    /// @param copiedMajor the version of the source, in case `PG_VERSION` was not copied yet.
     public static void wipe(Path dataDirectory, @Nullable String copiedMajor) throws IOException {
-        // Without it nobody takes what is left for an instance, should this be broken off.
+        // If this is interrupted, the rest must not look like a valid data directory.
         DurableFiles.remove(dataDirectory.resolve("global/pg_control"));
         Path wal = dataDirectory.resolve("pg_wal");
-        // The disk that it led to may be gone.
+        // The target of the link may be gone.
         if (Files.isSymbolicLink(wal) && Files.isDirectory(wal)) {
             DurableFiles.deleteContents(wal.toRealPath());
         }

@@ -5,6 +5,11 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,24 +23,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// What lies where the data directory should be: looked at by background threads, read by the
-/// loop.
+/// The state of the data directory. Background threads inspect it, and the HA loop reads the
+/// result.
 public final class DirectoryWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryWatch.class);
 
-    /// A running server writes its control file often; nobody decides on those details.
+    /// A running server writes its control file often, and no decision depends on those details.
     private static final Duration CONTROL_FILE_REST = Duration.ofSeconds(10);
 
-    /// How long a server that runs is left in peace when its directory cannot be looked at: a
-    /// machine that stalls, or lets nobody start a program, recovers.
+    /// How long a failed inspection is tolerated while the server runs. A machine that stalls, or
+    /// cannot start processes, usually recovers.
     private static final Duration FORGIVEN = Duration.ofSeconds(60);
 
-    /// How long those wait who must go on in the end.
+    /// The timeout for callers that must continue without a fresh result.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -45,8 +47,8 @@ public final class DirectoryWatch {
     public enum Freshness {
         /// The control file is read again whenever it has changed.
         EXACT,
-        /// The control file of a running server is read now and then, and a look that fails is
-        /// forgiven for a while.
+        /// The control file of a running server is read at intervals, and a failed inspection is
+        /// tolerated for a while.
         RELAXED
     }
 
@@ -56,7 +58,7 @@ public final class DirectoryWatch {
     private final RestoredBackup backup;
     private final Object inspecting = new Object();
 
-    private volatile DataDirectory latest = new DataDirectory.Unusable("not looked at yet");
+    private volatile DataDirectory latest = new DataDirectory.Unusable("not inspected yet");
     private volatile boolean follower;
     private volatile SortedMap<String, Integer> standbyMinimums = new TreeMap<>();
     private volatile @Nullable String checkpointSegment;
@@ -89,7 +91,8 @@ public final class DirectoryWatch {
                         settings, new ConfiguredSettings(settings, state, "backup-look"));
     }
 
-    /// @param server whether the server answers: then no failed look says that its data are gone.
+    /// @param server whether the server responds. While it does, a failed inspection does not mean
+    ///     that its data is gone.
     public void trustWhile(BooleanSupplier server) {
         answers = server;
     }
@@ -100,8 +103,8 @@ public final class DirectoryWatch {
         serverRuns = server;
     }
 
-    /// Why the programs, or the owner or mode of the directory, prevent a start; null if they do
-    /// not.
+    /// Returns why the binaries, or the owner or mode of the directory, prevent a start; null if
+    /// they do not.
     public @Nullable String whyNoStart() throws IOException {
         String binaries = missingBinaries();
         if (binaries != null) {
@@ -120,24 +123,24 @@ public final class DirectoryWatch {
         return follower;
     }
 
-    /// What the control file says that a standby needs at the least.
+    /// The lowest parameter values that a standby may have, from the control file.
     public SortedMap<String, Integer> standbyMinimums() {
         return standbyMinimums;
     }
 
-    /// The WAL file with the latest checkpoint of a server that was shut down in order.
+    /// The WAL file with the latest checkpoint of a server that was shut down cleanly.
     public @Nullable String checkpointSegment() {
         return checkpointSegment;
     }
 
-    /// The same, but goes on with what was known when the disk does not answer in time.
+    /// Like [#refresh], but keeps the last result if the disk does not respond in time.
     public void refreshWithTimeout(Freshness freshness, Duration timeout) {
         Thread looking =
                 Thread.ofPlatform().name("directory-look").daemon().start(() -> refresh(freshness));
         try {
             if (!looking.join(timeout)) {
                 LOG.warn(
-                        "{} has not answered for {} s",
+                        "The file system of {} has not responded for {} s",
                         settings.dataDirectory(),
                         timeout.toSeconds());
             }
@@ -146,11 +149,12 @@ public final class DirectoryWatch {
         }
     }
 
-    /// The first look of an agent. There is nothing yet that was seen last, and a server that runs
-    /// is not to be stopped because the machine stalls at this moment: the look is repeated for a
-    /// while. The guard of the life before keeps its deadline meanwhile.
+    /// Runs the first inspection after the agent has started. There is no earlier result to fall
+    /// back on, and a running server must not be stopped because the machine stalls at this moment,
+    /// so the inspection is retried for a while. Meanwhile, the guard of the agent's previous run
+    /// enforces its deadline.
     ///
-    /// @param runs whether there is a server.
+    /// @param runs whether a server is running.
     public void begin(BooleanSupplier runs, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
         refresh(Freshness.EXACT);
@@ -180,8 +184,8 @@ public final class DirectoryWatch {
         return seen;
     }
 
-    /// What counts when the directory could not be looked at: while the server runs what was seen
-    /// last, for a while. A healthy primary is stopped only on facts that are sure.
+    /// Returns the state to use after a failed inspection. While the server runs, that is the last
+    /// result, for a limited time. A healthy primary is stopped only on confirmed facts.
     private DataDirectory unclear(String reason, Freshness freshness) {
         long now = System.nanoTime();
         Long since = unclearSinceNanos;
@@ -197,7 +201,7 @@ public final class DirectoryWatch {
         return isForgiven ? latest : unusable(reason);
     }
 
-    /// The directory is there, and what it holds cannot be told.
+    /// The directory exists, but its contents cannot be determined.
     private static final class UnclearException extends IOException {
 
         private static final long serialVersionUID = 1L;
@@ -214,15 +218,17 @@ public final class DirectoryWatch {
         follower = state.isFollower();
         Mark mark = state.marked();
         if (mark == Mark.CLONE && ReplacedDirectory.isBack(settings.dataDirectory(), state)) {
-            LOG.warn("{} is the old directory again, and is used", settings.dataDirectory());
+            LOG.warn(
+                    "The old data directory has been moved back to {}; using it",
+                    settings.dataDirectory());
             state.nothingAside();
             state.unmark(Mark.CLONE);
             mark = null;
         }
         if (mark == Mark.REWIND
                 && !Files.exists(settings.dataDirectory(), LinkOption.NOFOLLOW_LINKS)) {
-            // Somebody has moved it away to have it copied anew: nothing half rewound is left. An
-            // empty one may be a mount point whose disk is yet to come.
+            // An operator has moved the directory away to force a re-clone, so no half-rewound data
+            // is left. An empty directory may be a mount point that is not mounted yet.
             state.unmark(Mark.REWIND);
             mark = null;
         }
@@ -269,7 +275,9 @@ public final class DirectoryWatch {
             throws IOException, InterruptedException {
         Path file = directory.resolve("global/pg_control");
         if (!Files.exists(file)) {
-            return unusable("has no global/pg_control: restore it from a backup, or clone it anew");
+            return unusable(
+                    "has no global/pg_control: restore the data directory from a backup, or"
+                            + " re-clone this member");
         }
         FileTime changed = Files.getLastModifiedTime(file);
         boolean rested = System.nanoTime() - controlReadNanos > controlFileRest.toNanos();
@@ -307,14 +315,15 @@ public final class DirectoryWatch {
         for (String name : new String[] {"postgres", "pg_controldata", "initdb"}) {
             if (!Files.isExecutable(settings.binary(name))) {
                 return settings.binary(name)
-                        + " is missing or not executable: install the PostgreSQL server, or set"
-                        + " postgresql.bin_dir to where it is";
+                        + " is missing or not executable: install the PostgreSQL"
+                        + " server, or set postgresql.bin_dir to the directory of its"
+                        + " binaries";
             }
         }
         return null;
     }
 
-    /// Why the agent cannot look after the directory; null when it can.
+    /// Returns why the agent cannot manage the directory, or null if it can.
     public static @Nullable String foreignOwner(Path directory) throws IOException {
         Path real = directory.toRealPath();
         int owner = CleanEnvironment.owner(real);
@@ -326,7 +335,7 @@ public final class DirectoryWatch {
                     + System.getProperty("user.name")
                     + " (uid "
                     + user
-                    + "): run it as the owner, or change the owner";
+                    + "): run the agent as the owner, or change the owner";
         }
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(real);
         if (!permissions.contains(PosixFilePermission.OWNER_READ)
@@ -334,18 +343,20 @@ public final class DirectoryWatch {
                 || !permissions.contains(PosixFilePermission.OWNER_EXECUTE)) {
             return "has permissions "
                     + PosixFilePermissions.toString(permissions)
-                    + ", PostgreSQL needs rwx------ or rwxr-x---: chmod 0700 it";
+                    + ", but PostgreSQL needs rwx------ or rwxr-x---: run chmod 0700 on"
+                    + " the directory";
         }
         boolean tooOpen =
                 permissions.contains(PosixFilePermission.GROUP_WRITE)
                         || permissions.contains(PosixFilePermission.OTHERS_READ)
                         || permissions.contains(PosixFilePermission.OTHERS_WRITE)
                         || permissions.contains(PosixFilePermission.OTHERS_EXECUTE);
-        // Those of an empty directory are narrowed before anything is put there.
+        // The permissions of an empty directory are restricted before it is filled.
         if (tooOpen && !DurableFiles.isEmptyOrAbsent(directory)) {
             return "has permissions "
                     + PosixFilePermissions.toString(permissions)
-                    + ", PostgreSQL accepts rwx------ or rwxr-x--- only: chmod 0700 it";
+                    + ", but PostgreSQL accepts only rwx------ or rwxr-x---: run chmod"
+                    + " 0700 on the directory";
         }
         return null;
     }
@@ -354,26 +365,26 @@ public final class DirectoryWatch {
             throws IOException, InterruptedException {
         int major = serverMajor();
         if (major != 0 && !directoryMajor.equals(Integer.toString(major))) {
-            return "was made by PostgreSQL "
+            return "was initialized by PostgreSQL "
                     + directoryMajor
                     + ", but "
                     + settings.binary("postgres")
                     + " is version "
                     + major
-                    + ": set postgresql.bin_dir to the programs of version "
+                    + ": set postgresql.bin_dir to the binaries of version "
                     + directoryMajor
                     + ", or upgrade the data with pg_upgrade";
         }
         return null;
     }
 
-    /// The major version of the programs as far as it was asked for; zero until then.
+    /// The cached major version of the binaries; zero until it has been read.
     public int knownMajor() {
         Integer known = serverMajor;
         return known == null ? 0 : known;
     }
 
-    /// The major version of the programs, or zero when they do not say.
+    /// The major version of the binaries, or zero if it cannot be determined.
     public int serverMajor() throws IOException, InterruptedException {
         synchronized (inspecting) {
             if (serverMajor == null) {

@@ -4,6 +4,10 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory.Aside;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,11 +18,9 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// What a new copy replaces. It is kept beside the copy until the copy streams: until then it may
-/// be the better one.
+/// The data directory that a re-clone replaces. It is kept until the new standby streams, because
+/// until then it may be the better copy.
 public final class ReplacedDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedDirectory.class);
@@ -49,11 +51,15 @@ public final class ReplacedDirectory {
                                     + ".old-"
                                     + STAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
             try {
-                // What a rewind has left half done is not whole, wherever it is put.
+                // A half-rewound directory stays inconsistent, even if it is moved back.
                 state.movedAside(new Aside(aside, state.marked() == null ? identity(data) : ""));
                 Files.move(data, aside);
                 DurableFiles.syncDirectory(Objects.requireNonNull(data.getParent()));
-                LOG.warn("Moved {} to {}, where it stays until the new copy streams", data, aside);
+                LOG.warn(
+                        "Moved {} to {}. It is kept there until the re-cloned standby is"
+                                + " streaming",
+                        data,
+                        aside);
                 return;
             } catch (IOException mountPoint) {
                 reason = mountPoint.toString();
@@ -65,8 +71,8 @@ public final class ReplacedDirectory {
         DataFiles.wipe(data);
     }
 
-    /// Whether an operator has put the old directory back in its place, as no leader came whose
-    /// copy would have replaced it. It is whole, whatever the mark of the copy says.
+    /// Whether an operator has moved the old directory back, for example because there was no
+    /// leader to clone from. That directory is consistent, regardless of the clone mark.
     static boolean isBack(Path data, StateDirectory state) throws IOException {
         Aside aside = state.aside();
         return aside != null
@@ -75,8 +81,8 @@ public final class ReplacedDirectory {
                 && identity(data).equals(aside.identity());
     }
 
-    /// Before a copy: what is noted of a directory that is not there any more would make the copy
-    /// look whole, where it is written into the same place.
+    /// Must be called before a clone. A stale record of a moved directory would make an incomplete
+    /// clone in the same location look consistent.
     public void forgetLost() throws IOException {
         Aside aside = state.aside();
         if (aside != null && !Files.exists(aside.path())) {
@@ -84,7 +90,7 @@ public final class ReplacedDirectory {
         }
     }
 
-    /// A moved directory keeps its number, and nobody else has that number and age.
+    /// A moved directory keeps its inode number, which is unique together with its creation time.
     private static String identity(Path directory) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(directory, BasicFileAttributes.class);
         return attributes.fileKey() + " " + attributes.creationTime();
@@ -94,21 +100,21 @@ public final class ReplacedDirectory {
             throws IOException {
         Aside kept = state.aside();
         if (kept != null && Files.exists(kept.path())) {
-            return "an older one is there still, "
+            return "an earlier data directory is still kept in "
                     + kept.path()
-                    + ", and this one has never streamed";
+                    + ", and the current one has never streamed";
         }
         if (Files.isSymbolicLink(data)
                 || Files.isSymbolicLink(data.resolve("pg_wal"))
                 || hasTablespaces()) {
-            // The copy wants the places that the links lead to.
-            return "parts of it are behind symbolic links";
+            // The clone needs the directories that the links point to.
+            return "the directory, its pg_wal or a tablespace is behind a symbolic link";
         }
         long needed = Math.max(DurableFiles.size(data), copyBytes);
         long free = Files.getFileStore(data).getUsableSpace();
         return free - needed / 10 > needed
                 ? null
-                : "a second copy needs %d MB and a tenth, %d MB are free"
+                : "a second copy needs %d MB plus 10%%, but only %d MB are free"
                         .formatted(needed >> 20, free >> 20);
     }
 
@@ -122,18 +128,21 @@ public final class ReplacedDirectory {
         }
     }
 
-    /// The copy has found no room beside it, though it had seemed to fit: what would have been
-    /// emptied at once, had that been known, goes now.
+    /// Removes the old directory after the clone has run out of disk space. With a correct size
+    /// estimate, the directory would have been emptied at the start.
     public void discardForSpace() throws IOException {
         Aside aside = state.aside();
         if (aside != null) {
-            LOG.warn("Removing {}: the new copy has found no room beside it", aside.path());
+            LOG.warn(
+                    "Removing the old data directory {}, because the re-clone ran out of disk"
+                            + " space",
+                    aside.path());
             DurableFiles.deleteTree(aside.path());
             state.nothingAside();
         }
     }
 
-    /// The copy streams: what it has replaced is removed, in the background.
+    /// Removes the old directory in the background, once the new standby streams.
     public void discard() throws IOException {
         Aside aside = state.aside();
         if (aside == null || !removing.compareAndSet(false, true)) {
@@ -146,7 +155,10 @@ public final class ReplacedDirectory {
         try {
             DurableFiles.deleteTree(aside);
             state.nothingAside();
-            LOG.info("Removed {}: the copy that replaced it streams", aside);
+            LOG.info(
+                    "Removed the old data directory {}, because the re-cloned standby is"
+                            + " streaming",
+                    aside);
         } catch (IOException failure) {
             LOG.warn("{} cannot be removed: {}", aside, failure.toString());
         } finally {

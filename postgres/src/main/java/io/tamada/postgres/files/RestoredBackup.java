@@ -3,6 +3,10 @@ package io.tamada.postgres.files;
 import io.tamada.core.postgres.DataDirectory.Backup;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// A backup that somebody has put into the data directory and that has not recovered yet: by which
-/// files it is known, and by which settings it is to recover.
+/// Detects a manually restored backup that has not been recovered yet, and reads its recovery
+/// settings.
 public final class RestoredBackup {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoredBackup.class);
@@ -23,8 +25,8 @@ public final class RestoredBackup {
     static final String LABEL = "backup_label";
     static final String SIGNAL = "recovery.signal";
 
-    /// Up to PostgreSQL 14 a primary has such a label in its own directory while somebody copies
-    /// it in the exclusive way.
+    /// Up to PostgreSQL 14, a primary has this label in its own data directory during an exclusive
+    /// backup.
     private static final String OF_A_PRIMARY = "BACKUP METHOD: pg_start_backup";
 
     /// Only one of these can be set.
@@ -50,15 +52,15 @@ public final class RestoredBackup {
     private List<FileTime> inspectedTimes = List.of();
     private Backup found = Backup.NONE;
 
-    /// @param configured nobody else asks there.
+    /// @param configured must not be shared with other callers.
     public RestoredBackup(InstanceSettings settings, ConfiguredSettings configured) {
         this.data = settings.dataDirectory();
         this.configured = configured;
     }
 
-    /// What is there now. Programs are asked only when a file has changed.
+    /// Inspects the directory. `postgres -C` runs only if a file has changed.
     ///
-    /// @param knownHere whether the server that ran here last was this agent's.
+    /// @param knownHere whether this agent managed the server that last ran here.
     Backup inspect(boolean knownHere) throws IOException, InterruptedException {
         boolean signal = Files.exists(data.resolve(SIGNAL));
         String label = DurableFiles.readOrNull(data.resolve(LABEL));
@@ -83,8 +85,8 @@ public final class RestoredBackup {
         return found;
     }
 
-    /// PostgreSQL would start a backup whose recovery.signal was forgotten without the archive that
-    /// it was told of, and what is only there would be lost.
+    /// If recovery.signal was forgotten, PostgreSQL would start the backup without its configured
+    /// archive, and the WAL that is only in the archive would be lost.
     private Backup judge(boolean signal) throws InterruptedException {
         try {
             if (!signal && configured.of(RESTORE_COMMAND).isBlank()) {
@@ -96,15 +98,17 @@ public final class RestoredBackup {
                 }
             }
         } catch (IOException unreadable) {
-            // No server starts by them either, and then it is told.
-            LOG.warn("The settings of a restored backup: {}", unreadable.getMessage());
+            // The server cannot start with these files either, and reports the error then.
+            LOG.warn(
+                    "Cannot read the recovery settings of the restored backup: {}",
+                    unreadable.getMessage());
         }
         return Backup.FROM_ARCHIVE;
     }
 
-    /// By what a primary is to recover; no setting is there that is empty.
+    /// Returns the recovery settings for a primary, without the empty ones.
     ///
-    /// @throws IOException when the files cannot be read, with the server's reason.
+    /// @throws IOException if the files cannot be read, with the server's reason.
     public SortedMap<String, String> settings() throws IOException, InterruptedException {
         SortedMap<String, String> recovery = new TreeMap<>();
         List<String> names = new ArrayList<>(TARGETS);
@@ -116,7 +120,7 @@ public final class RestoredBackup {
                 recovery.put(name, value);
             }
         }
-        // A delay is a standby's: whoever is to lead does not wait.
+        // An apply delay is meant for a standby; a future leader must not wait.
         recovery.put("recovery_min_apply_delay", "0");
         return recovery;
     }

@@ -4,17 +4,19 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Storage.Space;
 import io.tamada.core.time.Monotonic;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Writes to the instance's storage every few seconds, on a thread of its own that may hang there
-/// for ever; whoever reads the outcome does not wait, and sees that it hangs.
+/// Writes to the server's storage every few seconds, on a separate thread that may hang
+/// indefinitely. Readers of the result never block, and can see that the write hangs.
 public final class StorageProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageProbe.class);
@@ -22,8 +24,8 @@ public final class StorageProbe {
     public static final Duration INTERVAL = Duration.ofSeconds(2);
     public static final Duration RESTING_INTERVAL = Duration.ofSeconds(10);
 
-    /// A write that takes longer than this is told as late. How long that may last before it has
-    /// consequences is the cluster's setting, `storage_timeout`.
+    /// A write that takes longer than this is reported as stalled. The cluster setting
+    /// `storage_timeout` determines how long a stall is tolerated.
     static final Duration LATE_AFTER = Duration.ofSeconds(2);
 
     /// Where to write.
@@ -32,10 +34,10 @@ public final class StorageProbe {
         /// Returns when what it has written is on the disk.
         void write() throws IOException;
 
-        /// Room in the data directory's file system; null when it does not say.
+        /// The free space of the data directory's file system; null if it is unknown.
         @Nullable Space data() throws IOException;
 
-        /// Room where the WAL is, if that is another file system; null otherwise.
+        /// The free space of the WAL's file system, if that is a separate one; null otherwise.
         @Nullable Space wal() throws IOException;
     }
 
@@ -50,8 +52,8 @@ public final class StorageProbe {
     private volatile @Nullable Monotonic startedAt;
     private volatile boolean closed;
 
-    /// @param mayWrite whether there is an instance that nothing is being done to.
-    /// @param onChange called when trouble has begun or ended.
+    /// @param mayWrite whether there is a data directory on which no task is running.
+    /// @param onChange called when a problem begins or ends.
     public StorageProbe(
             TimeSource time,
             ProbeTarget target,
@@ -126,7 +128,7 @@ public final class StorageProbe {
         @Nullable Space query() throws IOException;
     }
 
-    /// Of a storage that has refused a write: what it has now, or had when it last said.
+    /// Returns the current free space after a failed write, or the last known value.
     private static @Nullable Space space(SpaceQuery place, @Nullable Space before) {
         try {
             return place.query();
@@ -142,11 +144,12 @@ public final class StorageProbe {
         if (after.problem() != null && before.problem() == null) {
             LOG.warn("{}", after.problem());
         } else if (after.problem() == null && before.problem() != null) {
-            LOG.info("The storage takes writes again");
+            LOG.info("The storage accepts writes again");
         }
     }
 
-    /// Of a file system's exception only what the system said, so that the text stays the same.
+    /// Uses only the operating system's reason of a file system exception, so that the text is
+    /// stable.
     private static String reason(IOException failure) {
         String text =
                 failure instanceof java.nio.file.FileSystemException named

@@ -5,25 +5,27 @@ import io.tamada.platform.process.ScriptRun;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackCall;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackEvent;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Runs the callbacks beside everything else; nobody waits for one. As in Patroni a new one ends
-/// the one before it, and `on_reload` stands apart from the others.
+/// Runs callbacks in the background. As in Patroni, a new callback kills the previous one, and
+/// `on_reload` is independent of the others.
 public final class Callbacks implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
     static final Duration LIMIT = Duration.ofHours(1);
 
-    /// What an agent that ends leaves to the last callback.
+    /// How long an exiting agent waits for the last callback.
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final Supplier<Scripts> scripts;
@@ -33,7 +35,7 @@ public final class Callbacks implements AutoCloseable {
     private final Slot reloads = new Slot();
     private final Slot others = new Slot();
 
-    /// @param restarting whether somebody has ordered a restart that is not yet done.
+    /// @param restarting whether a requested restart is in progress.
     public Callbacks(Supplier<Scripts> scripts, String scope, BooleanSupplier restarting) {
         this.scripts = scripts;
         this.scope = scope;
@@ -67,13 +69,13 @@ public final class Callbacks implements AutoCloseable {
                 .next(call.event().label(), words);
     }
 
-    /// Waits for the last callback, which a stop has called a moment ago, but not for long.
+    /// Waits briefly for the last callback, which a stop has just started.
     @Override
     public void close() {
         others.awaitIdle(SHUTDOWN_TIMEOUT);
     }
 
-    /// One script at a time.
+    /// Runs one script at a time.
     private static final class Slot {
 
         private record PendingCallback(String name, List<String> command) {}
@@ -97,7 +99,7 @@ public final class Callbacks implements AutoCloseable {
             for (ScriptRun run = take(); run != null; run = take()) {
                 try {
                     if (!run.await(LIMIT)) {
-                        LOG.warn("A callback has run for {}, it is ended", LIMIT);
+                        LOG.warn("Killing a callback that has exceeded its timeout of {}", LIMIT);
                         run.kill();
                     }
                 } catch (InterruptedException _) {
@@ -116,7 +118,8 @@ public final class Callbacks implements AutoCloseable {
                     running = started;
                     return started;
                 } catch (IOException failure) {
-                    LOG.warn("{} cannot be called: {}", request.name(), failure.getMessage());
+                    LOG.warn(
+                            "Cannot run the callback {}: {}", request.name(), failure.getMessage());
                 }
             }
             working = false;

@@ -5,6 +5,11 @@ import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.server.InstanceParts;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,13 +21,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// WAL that a former primary had yet to archive when it ended. A standby archives nothing, the new
-/// primary takes for archived what it has received, and a rewind may remove it: the archive would
-/// have a gap for ever.
+/// WAL that a former primary had not archived when it stopped. A standby archives nothing, the new
+/// primary treats received WAL as archived, and a rewind may remove the files. The archive would
+/// have a permanent gap.
 public final class ArchiveBacklog {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveBacklog.class);
@@ -39,7 +41,7 @@ public final class ArchiveBacklog {
     /// The exit code of a process that SIGKILL has terminated.
     private static final int KILLED = 128 + PosixKill.SIGKILL;
 
-    /// Less than what counts as no progress.
+    /// This is shorter than the time after which a task counts as stalled.
     static final Duration SEGMENT_TIMEOUT = Duration.ofMinutes(2);
 
     /// Waits for the user's command.
@@ -51,15 +53,15 @@ public final class ArchiveBacklog {
     private final Path data;
     private final String log;
 
-    /// @param log of its own for each of these: two may be at work at once.
+    /// @param log a name that is unique to the caller, because two callers may run concurrently.
     public ArchiveBacklog(InstanceParts instance, String log) {
         this.instance = instance;
         this.data = instance.settings().dataDirectory();
         this.log = log;
     }
 
-    /// Before a rewind. Ends at the first segment that the archive does not take: the node is to
-    /// come back.
+    /// Archives the backlog before a rewind. It stops at the first failure, so that the member can
+    /// still rejoin.
     public void archive(RunningTask operation) throws IOException, InterruptedException {
         SortedSet<String> segments = ready();
         String command = segments.isEmpty() ? null : command("on", "always");
@@ -76,17 +78,17 @@ public final class ArchiveBacklog {
                     archive(command, segment, tool -> operation.finish(tool, SEGMENT_TIMEOUT));
             if (failure != null) {
                 LOG.warn(
-                        "{} of {} segments that were never archived stay so; {}",
+                        "{} of {} WAL files that the former primary left remain unarchived; {}",
                         segments.tailSet(segment).size(),
                         segments.size(),
                         failure);
                 return;
             }
         }
-        LOG.info("Archived {} segments that the former primary had left", segments.size());
+        LOG.info("Archived {} WAL files that the former primary had left", segments.size());
     }
 
-    /// @return why the archive does not take it; null when it has.
+    /// @return why archiving failed, or null if it succeeded.
     @Nullable String archive(String command, String segment, CommandWaiter waiting)
             throws IOException, InterruptedException {
         Tool.ToolResult result =
@@ -141,7 +143,7 @@ public final class ArchiveBacklog {
 
     /// The user's command; null if there is none, or if `archive_library` overrides it.
     ///
-    /// @param modes of `archive_mode`, in which it is to be run.
+    /// @param modes the values of `archive_mode` in which the command applies.
     @Nullable String command(String... modes) throws InterruptedException {
         ConfiguredSettings configured = configured();
         try {
@@ -184,7 +186,7 @@ public final class ArchiveBacklog {
         return new ConfiguredSettings(instance.settings(), instance.state(), log);
     }
 
-    /// As PostgreSQL fills it in (manual, section "Setting Up WAL Archiving").
+    /// Substitutes placeholders as PostgreSQL does (manual, section "Setting Up WAL Archiving").
     static String of(String command, String segment) {
         return PLACEHOLDER
                 .matcher(command)

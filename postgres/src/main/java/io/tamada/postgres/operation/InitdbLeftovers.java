@@ -3,19 +3,21 @@ package io.tamada.postgres.operation;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// What lies in the data directory after an initdb, or a command of `bootstrap.method`, that an
-/// agent has not seen the end of. It is removed, so that the bootstrap can begin anew; but an
-/// operator may have restored a backup there meanwhile, and that is nobody's to remove.
+/// Handles what is in the data directory after an interrupted initdb or `bootstrap.method` command.
+/// The files are removed so that the bootstrap can start again, unless an operator has restored a
+/// backup there in the meantime.
 public final class InitdbLeftovers {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitdbLeftovers.class);
@@ -24,9 +26,9 @@ public final class InitdbLeftovers {
 
     private InitdbLeftovers() {}
 
-    /// Removes them, where there are any.
+    /// Removes the leftovers, if there are any.
     ///
-    /// @return why they are left as they are, with what to type; null when all is well.
+    /// @return why they are kept, with the commands to run; null on success.
     public static @Nullable String remove(InstanceSettings settings, StateDirectory state)
             throws IOException {
         if (state.marked() != Mark.INITDB) {
@@ -36,10 +38,12 @@ public final class InitdbLeftovers {
         Path data = settings.dataDirectory();
         if (Files.exists(data.resolve("global/pg_control"))
                 && !isOfInitdbSince(state.markedAt(Mark.INITDB), data)) {
-            return "%s holds an instance, and the bootstrap that was interrupted here need not have made it; nothing was changed. To run on it: rm %s. To have the bootstrap begin anew: mv %s %s.old"
+            return ("%s contains a database cluster that the interrupted bootstrap may not"
+                            + " have created; nothing was changed. To use this data, run: rm %s. To"
+                            + " bootstrap again, run: mv %s %s.old")
                     .formatted(data, state.markFile(Mark.INITDB), data, data);
         }
-        LOG.warn("Removing what an interrupted initdb has left in {}", data);
+        LOG.warn("Removing the files that an interrupted initdb left in {}", data);
         InitdbRun.removeLeftovers(settings, state);
         return null;
     }

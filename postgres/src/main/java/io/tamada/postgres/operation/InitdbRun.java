@@ -13,6 +13,7 @@ import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +29,10 @@ public final class InitdbRun {
 
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    /// A large backup takes days; progress is shown, and a stop ends it.
+    /// Restoring a large backup takes days. Progress is shown, and a stop cancels it.
     private static final Duration RESTORE_LIMIT = Duration.ofDays(7);
 
-    /// Chosen by the agent, as in Patroni.
+    /// The agent sets these options itself, as Patroni does.
     private static final List<String> NOT_FOR_USERS =
             List.of("--pgdata", "--nosync", "--no-sync", "--pwfile", "--sync-only", "--version");
 
@@ -58,7 +59,7 @@ public final class InitdbRun {
         return custom == null ? initdb(operation, parent) : restore(operation, custom);
     }
 
-    /// Whatever the user's command makes is taken for the new cluster's first instance.
+    /// Whatever the user's command creates becomes the first data directory of the new cluster.
     private TaskResult restore(RunningTask operation, CustomBootstrap custom)
             throws IOException, InterruptedException {
         StateDirectory state = instance.state();
@@ -68,7 +69,7 @@ public final class InitdbRun {
             command.add("--datadir=" + instance.settings().dataDirectory());
         }
         custom.options().forEach((name, value) -> command.add("--" + name + "=" + value));
-        // Without its arguments, which may hold a password.
+        // The arguments are omitted, because they may contain a password.
         operation.progress("running the command of bootstrap.method");
         Map<String, String> environment = CleanEnvironment.forServer();
         RunningLeftovers.mark(environment, instance.settings());
@@ -81,7 +82,7 @@ public final class InitdbRun {
             return operation.isCancelled()
                     ? TaskResult.CANCELLED
                     : new TaskResult.Failed(
-                            "the command of bootstrap.method has ended with exit code "
+                            "the command of bootstrap.method failed with exit code "
                                     + result.exitCode()
                                     + ": "
                                     + result.lastLines());
@@ -92,7 +93,7 @@ public final class InitdbRun {
                         instance.settings().dataDirectory().resolve("global/pg_control"))) {
             removeLeftovers(instance.settings(), state);
             return new TaskResult.Failed(
-                    "the command of bootstrap.method has left no instance in "
+                    "the command of bootstrap.method did not create a database cluster in "
                             + instance.settings().dataDirectory());
         }
         instance.configuration()
@@ -142,7 +143,7 @@ public final class InitdbRun {
         return TaskResult.DONE;
     }
 
-    /// For an initdb that did not end well.
+    /// Cleans up after a failed initdb.
     static void removeLeftovers(InstanceSettings settings, StateDirectory state)
             throws IOException {
         DataFiles.wipe(settings.dataDirectory());

@@ -10,16 +10,18 @@ import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.ServerMonitor;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
-/// Promotes a running standby, as `pg_ctl promote` does: a file and a signal, so that no
-/// connection is needed in the moment that counts.
+/// Promotes a running standby as `pg_ctl promote` does, with a file and a signal, so that it needs
+/// no connection at the critical moment.
 public final class Promotion {
 
     /// What remains to be replayed has been received already; this is for a slow disk.
@@ -27,23 +29,23 @@ public final class Promotion {
 
     private static final long WAIT_ROUND_MILLIS = 5;
 
-    /// Nobody leads while the script runs.
+    /// The cluster has no primary while the script runs.
     private static final Duration VETO_LIMIT = Duration.ofMinutes(10);
 
     private final InstanceParts instance;
     private final Timeline timeline;
 
-    /// Waits for what was asked for before: what must not be there on a primary.
+    /// Waits for earlier commands, which remove what a primary must not have.
     private final Settling settling;
 
     /// Called when the server is a primary: its first checkpoint lets others rewind from it.
     private final Runnable checkpoint;
 
-    /// What binds one promotion to the others and to the lease.
+    /// Ties a promotion to earlier attempts and to the lease.
     ///
-    /// @param covered whether the lease lasts at this moment.
-    /// @param request of a server that has been asked already: it may follow that at any time, so
-    ///     nothing is gained by forbidding it.
+    /// @param covered whether the lease is valid at this moment.
+    /// @param request an earlier promotion request. The server may act on it at any time, so a veto
+    ///     would gain nothing.
     public record Bounds(BooleanSupplier covered, PromotionRequest request) {}
 
     private final Bounds bounds;
@@ -73,7 +75,7 @@ public final class Promotion {
         }
         ServerStatus before = monitor.status();
         if (before == null) {
-            return new TaskResult.Failed("the server does not answer");
+            return new TaskResult.Failed("the server is not responding");
         }
         if (!before.inRecovery()) {
             return TaskResult.DONE;
@@ -93,20 +95,20 @@ public final class Promotion {
             return TaskResult.CANCELLED;
         }
         if (!bounds.covered().getAsBoolean()) {
-            // The script, or a machine that stood still, has taken longer than the lease lasts. A
-            // server that was asked before may still follow that, which a veto would hide.
-            String late = "the lease has run out before the server was asked";
+            // The script or a frozen machine has exceeded the lease. A server may still act on an
+            // earlier promotion request, which a veto would hide.
+            String late = "the lease expired before the promotion was requested";
             return again ? new TaskResult.Failed(late) : new TaskResult.Vetoed(late);
         }
         bounds.request().note(postmaster);
         // It is for this run of the server, so it need not reach the disk.
         Files.writeString(instance.settings().dataDirectory().resolve("promote"), "");
         postmaster.signal(PosixKill.SIGUSR1);
-        operation.progress("asked to leave recovery");
+        operation.progress("waiting for the server to leave recovery");
         return awaitPrimary(postmaster, before.replayed(), operation);
     }
 
-    /// @param replayed what the server had replayed when it was asked.
+    /// @param replayed the replay position at the time of the request.
     private TaskResult awaitPrimary(
             Postmaster postmaster, @Nullable Lsn replayed, RunningTask operation)
             throws IOException, InterruptedException {
@@ -124,12 +126,12 @@ public final class Promotion {
                     return TaskResult.DONE;
                 }
                 if (status != null && !Objects.equals(status.replayed(), reached)) {
-                    // All the WAL that it has comes first, however long that takes.
+                    // The server first replays all WAL that it has, however long that takes.
                     reached = status.replayed();
                     end = System.nanoTime() + TIMEOUT.toNanos();
                 }
                 if (monitor.postmaster() != postmaster) {
-                    return new TaskResult.Failed("the server has exited while it was promoted");
+                    return new TaskResult.Failed("the server exited during the promotion");
                 }
                 if (operation.isCancelled()) {
                     return TaskResult.CANCELLED;
@@ -140,14 +142,14 @@ public final class Promotion {
             monitor.pace().relax();
         }
         return new TaskResult.Failed(
-                "the server has not left recovery, and has replayed nothing for "
+                "the server has not left recovery, and has replayed no WAL for "
                         + TIMEOUT.toSeconds()
                         + " s");
     }
 
-    /// Runs the user's script while the lease is renewed and nobody leads.
+    /// Runs `pre_promote` while the lease is renewed and the cluster has no primary.
     ///
-    /// @return why the server is not to be promoted; null when nothing speaks against it.
+    /// @return why the server must not be promoted, or null if it may be.
     private @Nullable String veto(RunningTask operation) throws InterruptedException {
         String command = instance.scripts().get().prePromote();
         if (command == null || command.isBlank()) {
@@ -157,11 +159,11 @@ public final class Promotion {
         try {
             ScriptRun script = ScriptRun.start("pre_promote", CommandLine.split(command));
             if (!script.endsWithin(VETO_LIMIT, operation::isCancelled)) {
-                return "pre_promote has not ended in time";
+                return "pre_promote timed out";
             }
             return script.exitCode() == 0
                     ? null
-                    : "pre_promote has ended with exit code " + script.exitCode();
+                    : "pre_promote failed with exit code " + script.exitCode();
         } catch (IOException failure) {
             return "pre_promote cannot be run: " + failure.getMessage();
         }

@@ -16,6 +16,11 @@ import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.BootstrapUser;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.core.Utils;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,9 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
-import org.postgresql.core.Utils;
 
 /// Creates the roles that the cluster needs; after our own initdb also the users and the hook of
 /// the bootstrap, in Patroni's order. On an adopted instance only what is missing is created, and
@@ -65,7 +67,8 @@ public final class RoleProvision {
     public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         ServerStatus status = instance.monitor().status();
         if (status == null || status.inRecovery()) {
-            return new TaskResult.Failed("roles are created on a primary that answers");
+            return new TaskResult.Failed(
+                    "cannot create roles: the server is not a primary, or is not responding");
         }
         InstanceSettings settings = instance.settings();
         DatabaseRole superuser = settings.roles().superuser();
@@ -107,7 +110,7 @@ public final class RoleProvision {
         }
     }
 
-    /// Makes a role of the agent's own, or sets its password anew.
+    /// Creates one of the agent's own roles, or resets its password.
     public static void provide(Connection connection, DatabaseRole role, String attributes)
             throws SQLException {
         execute(connection, String.join(";", QUIET));
@@ -196,11 +199,11 @@ public final class RoleProvision {
         return Utils.escapeLiteral(text, value, true).append('\'').toString();
     }
 
-    /// Runs the user's command with a connection string as its last argument, in the form of
-    /// keywords, as Patroni gives it.
+    /// Runs the user's command with a keyword/value connection string as its last argument, as
+    /// Patroni does.
     ///
-    /// @param database one that is there.
-    /// @return why it has failed, or null.
+    /// @param database an existing database.
+    /// @return why the command failed, or null.
     private @Nullable String runHook(RunningTask operation, String database)
             throws IOException, InterruptedException {
         InstanceSettings settings = instance.settings();
@@ -227,7 +230,7 @@ public final class RoleProvision {
                         HOOK_LIMIT);
         return result.succeeded()
                 ? null
-                : "post_bootstrap has ended with exit code "
+                : "post_bootstrap failed with exit code "
                         + result.exitCode()
                         + ": "
                         + result.lastLines();

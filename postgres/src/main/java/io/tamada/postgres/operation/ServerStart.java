@@ -26,6 +26,11 @@ import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.ServerMonitor;
 import io.tamada.postgres.server.StaleLock;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,9 +41,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Starts the server, as a primary or as a standby, and waits until it answers.
 public final class ServerStart {
@@ -57,11 +59,11 @@ public final class ServerStart {
 
     /// PostgreSQL's own default for a recovery_target.
     private static final String PAUSED_AT_TARGET =
-            "recovery has paused at its target (recovery_target_action): look at the data, then let"
-                    + " it lead by SELECT pg_wal_replay_resume()";
+            "recovery has paused at its target (recovery_target_action): check the data, then"
+                    + " run SELECT pg_wal_replay_resume() to promote the server";
 
-    /// What ends a recovery of good data. A new copy would meet the same, and so would the next
-    /// standby's.
+    /// Errors that abort the recovery of valid data. A re-clone would fail in the same way, and so
+    /// would that of the next standby.
     private static final List<String> NOT_THE_DATAS_FAULT =
             List.of(
                     "insufficient parameter settings",
@@ -73,7 +75,7 @@ public final class ServerStart {
                     "Cannot allocate memory",
                     "command not found",
                     "could not restore file",
-                    // The place of a tablespace; those of the data are told without a slash.
+                    // A tablespace location; paths in the data directory have no leading slash.
                     "directory \"/");
 
     private final InstanceParts instance;
@@ -93,15 +95,16 @@ public final class ServerStart {
         ServerMonitor monitor = instance.monitor();
         Postmaster running = monitor.postmaster();
         if (running == null) {
-            // Somebody else may have started it in this very second: no orphans then.
+            // Someone else may just have started the server; its processes are then not orphans.
             running = monitor.findPostmaster();
         }
         if (running == null) {
             DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
             if (!(directory instanceof DataDirectory.Ready)) {
-                return new TaskResult.Failed("there is no instance to start: " + directory);
+                return new TaskResult.Failed(
+                        "there is no usable data directory to start PostgreSQL in: " + directory);
             }
-            operation.progress("waiting for processes of the former run");
+            operation.progress("waiting for the processes of the previous server to exit");
             OrphanedProcesses.end(instance.processes(), operation::isCancelled);
             if (operation.isCancelled()) {
                 return TaskResult.CANCELLED;
@@ -124,9 +127,9 @@ public final class ServerStart {
         }
     }
 
-    /// pg_ctl, by which somebody may have stopped the server, looks for its lock file ten times a
-    /// second. If the next server's were there by then, pg_ctl would wait for its end until it
-    /// gives up.
+    /// Someone may have stopped the server with pg_ctl, which polls the lock file ten times a
+    /// second. If the next server had created the file by then, pg_ctl would wait until its
+    /// timeout.
     private void letTheEndBeSeen() throws InterruptedException {
         Duration since = instance.monitor().sinceUnaskedExit();
         Path lock = instance.settings().dataDirectory().resolve("postmaster.pid");
@@ -157,7 +160,7 @@ public final class ServerStart {
             instance.state().noFollower();
             takeUp(instance.directory().latest());
         } else {
-            // Whatever was restored here follows somebody now.
+            // A restored backup becomes an ordinary standby from here on.
             instance.state().recovered();
             instance.configuration().overrideInheritedDelay(isBackup && hasApplyDelay());
             if (isBackup) {
@@ -210,8 +213,8 @@ public final class ServerStart {
         }
     }
 
-    /// A backup that somebody has restored here by hand recovers as its files say. What bootstrap
-    /// has restored is told by its own settings.
+    /// A manually restored backup recovers with the settings in its own files. A backup that the
+    /// bootstrap has restored uses the bootstrap settings.
     private void takeUp(DataDirectory directory) throws IOException, InterruptedException {
         if (instance.state().isBootstrapPending()
                 || !(directory instanceof DataDirectory.Ready data)) {
@@ -301,7 +304,7 @@ public final class ServerStart {
                 return TaskResult.CANCELLED;
             }
             if (status != null && status.replayPaused()) {
-                // Whoever looks at the data may take the time that it takes.
+                // The operator may take any amount of time to check the data.
                 instance.progressCounter().rest();
                 operation.progress(PAUSED_AT_TARGET);
             } else {
@@ -318,12 +321,14 @@ public final class ServerStart {
             return "starting";
         }
         return switch (file.status()) {
-            case STARTING, UNKNOWN -> "starting: recovering what the log holds";
-            case STANDBY -> "starting: not consistent yet, or hot_standby is off";
+            case STARTING, UNKNOWN -> "starting: replaying WAL";
+            case STANDBY ->
+                    "starting: recovery has not reached a consistent state yet, or"
+                            + " hot_standby is off";
             case READY ->
                     monitor.lastError().isEmpty()
                             ? "accepting connections"
-                            : "does not let the agent in: " + monitor.lastError();
+                            : "the agent cannot connect: " + monitor.lastError();
             case STOPPING -> "stopping";
         };
     }
@@ -348,9 +353,9 @@ public final class ServerStart {
         };
     }
 
-    /// Whether a start has failed because recovery did, which is the data's fault, or before that.
-    /// What is said in another language than English counts as the latter: data are not replaced
-    /// on a guess.
+    /// Classifies a failed start: either recovery failed, which points to the data, or the start
+    /// failed earlier. Messages in languages other than English count as the latter, because data
+    /// is never replaced on a guess.
     public static @Nullable RecoveryProblem problem(ServerTask last) {
         if (!(last instanceof ServerTask.Failed failed)
                 || failed.kind() != ServerTask.TaskKind.START_AS_STANDBY) {
@@ -366,12 +371,12 @@ public final class ServerStart {
                 failed.reason());
     }
 
-    /// What a former run has printed says nothing about this one.
+    /// Records the log sizes, so that output of an earlier run is not attributed to this one.
     private void notePreviousOutput(Path ownLog) throws IOException {
         ownLogBytes = Files.exists(ownLog) ? Files.size(ownLog) : 0;
         collectorsLog = collectorsLog();
         collectorsLogBytes = collectorsLog == null ? 0 : Files.size(collectorsLog);
-        // A server that ends before its collector begins would leave it.
+        // A server that exits before its logging collector starts would leave the old file.
         DurableFiles.remove(instance.settings().dataDirectory().resolve(CURRENT_LOG_FILES));
     }
 

@@ -7,18 +7,20 @@ import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.ScriptRun;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Stops the server. A fast stop takes as long as its checkpoint and the next primary need
 /// ([ShutdownWatch] terminates whatever else delays it); it can be made immediate while it runs.
 public final class ServerStop {
 
-    /// After SIGQUIT the server has this long; then SIGKILL ends every process of it.
+    /// The server has this long to exit after SIGQUIT; then all its processes get SIGKILL.
     static final Duration QUIT_TIMEOUT = Duration.ofSeconds(2);
 
     /// A stop that has not begun its checkpoint after 15 s is made immediate, whatever it waits
@@ -32,7 +34,7 @@ public final class ServerStop {
 
     private final InstanceParts instance;
 
-    /// May be made harder by another thread.
+    /// Another thread may escalate the mode.
     private final AtomicReference<StopMode> mode;
 
     private final Supplier<WalRecipients> recipients;
@@ -58,8 +60,8 @@ public final class ServerStop {
         return result;
     }
 
-    /// The user's last word before a server goes down in order. A stop that must be immediate does
-    /// not wait for it, and the server stops whatever it says.
+    /// Runs `before_stop` before a clean shutdown. An immediate stop does not wait for the script,
+    /// and the server stops regardless of its exit code.
     private void beforeStop(RunningTask operation) throws InterruptedException {
         String command = instance.scripts().get().beforeStop();
         if (command == null || command.isBlank()) {
@@ -69,14 +71,14 @@ public final class ServerStop {
         try {
             ScriptRun script = ScriptRun.start("before_stop", CommandLine.split(command));
             if (!script.endsWithin(BEFORE_STOP_LIMIT, () -> mode.get() != StopMode.FAST)) {
-                LOG.warn("before_stop has not ended in time, it is ended");
+                LOG.warn("before_stop timed out and was killed");
                 return;
             }
             if (script.exitCode() != 0) {
-                LOG.warn("before_stop has ended with exit code {}", script.exitCode());
+                LOG.warn("before_stop failed with exit code {}", script.exitCode());
             }
         } catch (IOException failure) {
-            LOG.warn("before_stop cannot be called: {}", failure.getMessage());
+            LOG.warn("Cannot run before_stop: {}", failure.getMessage());
         }
     }
 
@@ -86,10 +88,12 @@ public final class ServerStop {
             postmaster = instance.monitor().findPostmaster();
         }
         if (postmaster == null) {
-            operation.progress("ending processes without a postmaster");
+            operation.progress("killing server processes that have no postmaster");
             return instance.processes().killAll()
                     ? TaskResult.DONE
-                    : new TaskResult.Failed("some processes do not die: is a disk hung?");
+                    : new TaskResult.Failed(
+                            "some server processes survive SIGKILL: check whether a disk is"
+                                    + " hung");
         }
         ShutdownWatch watch = new ShutdownWatch(instance, postmaster, recipients);
         instance.monitor().stopping();
@@ -109,9 +113,11 @@ public final class ServerStop {
                 postmaster.signal(signal(asked));
             }
             if (asked == StopMode.IMMEDIATE && now - askedNanos > QUIT_TIMEOUT.toNanos()) {
-                operation.progress("killing every process");
+                operation.progress("killing all server processes");
                 if (!instance.processes().killAll()) {
-                    return new TaskResult.Failed("some processes do not die: is a disk hung?");
+                    return new TaskResult.Failed(
+                            "some server processes survive SIGKILL: check whether a disk is"
+                                    + " hung");
                 }
             }
             if (now - toldNanos >= PROGRESS_NANOS) {

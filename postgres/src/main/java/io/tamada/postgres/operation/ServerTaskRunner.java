@@ -6,11 +6,13 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.postgres.server.ProgressCounter;
-import java.io.IOException;
-import java.util.Locale;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Locale;
 
 /// Runs one operation at a time, each on a thread of its own. A stop cancels whatever runs and
 /// comes next.
@@ -38,8 +40,9 @@ public final class ServerTaskRunner {
     private volatile ServerTask last = new ServerTask.None();
     private volatile @Nullable RunningTask visible;
 
-    /// @param ending called before an end is published: facts must not be older than it.
-    /// @param ended called after it.
+    /// @param ending called before the result is published, so that the observed state is not older
+    ///     than the result.
+    /// @param ended called after the result is published.
     public ServerTaskRunner(
             TimeSource time, ProgressCounter progressCounter, Runnable ending, Runnable ended) {
         this.progressCounter = progressCounter;
@@ -115,7 +118,7 @@ public final class ServerTaskRunner {
         try {
             ending.run();
         } catch (RuntimeException bug) {
-            LOG.error("The end of {} could not be looked at", request.kind(), bug);
+            LOG.error("Cannot refresh the state of the server after {}", request.kind(), bug);
         } finally {
             end(request, result);
         }
@@ -154,7 +157,7 @@ public final class ServerTaskRunner {
             case TaskResult.Done() -> {
                 failures = 0;
                 failedKind = null;
-                LOG.info("{} has ended well", label(kind));
+                LOG.info("{} has succeeded", label(kind));
                 yield new ServerTask.Succeeded(kind, time.now());
             }
             case TaskResult.Failed(String reason) -> failed(kind, reason);
@@ -166,7 +169,7 @@ public final class ServerTaskRunner {
         };
     }
 
-    /// As in the journal: `start as primary`.
+    /// Returns the name that the journal uses, such as `start as primary`.
     private static String label(TaskKind kind) {
         return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

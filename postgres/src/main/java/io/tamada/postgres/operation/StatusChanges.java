@@ -5,13 +5,15 @@ import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
-import java.io.IOException;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows what the server says of itself: calls the user's callbacks, and keeps the agent's
-/// records of the instance true.
+import java.io.IOException;
+
+/// Reacts to changes in the server's status: runs the user's callbacks, and keeps the agent's state
+/// files up to date.
 public final class StatusChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatusChanges.class);
@@ -28,11 +30,12 @@ public final class StatusChanges {
         this.commands = commands;
     }
 
-    /// Whether this member leads a standby cluster, of which the server itself knows nothing.
+    /// Sets whether this member is the leader of a standby cluster, which the server itself does
+    /// not know.
     public void leadsStandbyCluster(boolean leads) {
         if (leads || leadsStandbyCluster) {
             leadsStandbyCluster = leads;
-            // Not here: the loop must not wait for the disk.
+            // This runs in the background, because the HA loop must not wait for the disk.
             commands.later("role", () -> callBack(instance.monitor().status()));
         }
     }
@@ -49,7 +52,7 @@ public final class StatusChanges {
                         status.inRecovery() ? standby : CallbackRole.PRIMARY);
     }
 
-    /// After each change that the monitor sees.
+    /// Called after each change that the monitor sees.
     public void seen() {
         ServerStatus status = instance.monitor().status();
         callBack(status);
@@ -60,7 +63,7 @@ public final class StatusChanges {
             commands.later("membership", () -> record(() -> rememberStreaming(status)));
         }
         if (status != null && !status.inRecovery()) {
-            // Promoted by hand, or adopted.
+            // The server may have been promoted manually, or adopted.
             commands.later("leading", () -> record(this::rememberLeading));
         }
     }
@@ -73,7 +76,7 @@ public final class StatusChanges {
         try {
             records.write();
         } catch (IOException failure) {
-            LOG.warn("The agent's records of the instance cannot be written", failure);
+            LOG.warn("Cannot update the agent's state files for the data directory", failure);
         }
     }
 
@@ -95,7 +98,7 @@ public final class StatusChanges {
         if (instance.state().isRestored()
                 && !instance.state().isBootstrapPending()
                 && operations.runningKind() == null) {
-            // It was started by an earlier life of this agent, and has recovered since.
+            // A previous run of the agent started the server, and recovery has finished since.
             instance.state().recovered();
             commands.configure();
         }

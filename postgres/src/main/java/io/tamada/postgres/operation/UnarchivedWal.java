@@ -8,6 +8,11 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -16,12 +21,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Archives what a former primary owes to the archive while it runs as a standby: each segment is
-/// tried until the archive takes it, and no WAL is removed meanwhile. A thread of its own.
+/// Archives the WAL that a former primary has left, while the server runs as a standby. A separate
+/// thread retries each segment until it is archived, and no WAL is removed meanwhile.
 public final class UnarchivedWal implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnarchivedWal.class);
@@ -36,7 +38,8 @@ public final class UnarchivedWal implements AutoCloseable {
     /// How long the exit of the agent waits for one segment.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
 
-    /// A full disk would end the standby; a share of it.
+    /// WAL is kept only while 1/MIN_FREE of the disk is free, because a full disk stops the
+    /// standby.
     private static final long MIN_FREE = 10;
 
     private final InstanceParts instance;
@@ -67,8 +70,8 @@ public final class UnarchivedWal implements AutoCloseable {
         thread.interrupt();
     }
 
-    /// Must be called before a server is started as a standby: what is marked as ready then was a
-    /// primary's to archive.
+    /// Must be called before a server is started as a standby. Segments that are marked as ready at
+    /// that point were left by a primary.
     static void note(InstanceParts instance, RunningTask operation)
             throws IOException, InterruptedException {
         StateDirectory state = instance.state();
@@ -105,13 +108,13 @@ public final class UnarchivedWal implements AutoCloseable {
                 String failure =
                         backlog.archive(command, segment, tool -> operation.finish(tool, timeout));
                 if (failure != null) {
-                    LOG.warn("{}; it is tried again", failure);
+                    LOG.warn("{}; retrying later", failure);
                     break;
                 }
                 owed.remove(segment);
             }
             if (owed.isEmpty()) {
-                LOG.info("Archived {}, with the shutdown checkpoint", last);
+                LOG.info("Archived {}, which contains the shutdown checkpoint", last);
             }
         }
         owed.addAll(state.owedWal());
@@ -177,7 +180,7 @@ public final class UnarchivedWal implements AutoCloseable {
             } catch (InterruptedException _) {
                 return;
             } catch (IOException | RuntimeException failure) {
-                LOG.warn("What the archive lacks could not be looked at", failure);
+                LOG.warn("Cannot check which WAL files are still unarchived", failure);
             }
         }
     }
@@ -188,7 +191,7 @@ public final class UnarchivedWal implements AutoCloseable {
             return;
         }
         if (!status.inRecovery()) {
-            // A primary's own archiver sees to it.
+            // The archiver of a primary handles the remaining files.
             instance.state().owesWal(new TreeSet<>());
             settled.run();
             return;
@@ -197,33 +200,37 @@ public final class UnarchivedWal implements AutoCloseable {
         String failure = archive(owed);
         if (failure != null && !hasFreeSpace()) {
             LOG.error(
-                    "The disk fills up, so that WAL is removed again that the archive does not have:"
-                            + " {} segments from {} on; {}",
+                    "The disk is almost full, so unarchived WAL is released for removal: {}"
+                            + " files from {} on. The archive will have a gap, so take a new base"
+                            + " backup; {}",
                     owed.size(),
                     owed.first(),
                     failure);
             owed.clear();
         } else if (failure != null && !failure.equals(logged)) {
-            LOG.warn("{} segments are yet to be archived; {}", owed.size(), failure);
+            LOG.warn("{} WAL files are waiting to be archived; {}", owed.size(), failure);
             logged = failure;
         }
         instance.state().owesWal(owed);
         if (owed.isEmpty()) {
-            LOG.info("The archive has all that the former primary owed it");
+            LOG.info("All WAL files that the former primary had left are archived");
             settled.run();
         }
     }
 
-    /// Takes off the list what the archive has taken.
+    /// Archives the segments, and removes them from the set.
     ///
-    /// @return why it does not take the next one; null when it has all.
+    /// @return why the next segment could not be archived, or null if none has failed.
     private @Nullable String archive(SortedSet<String> owed)
             throws IOException, InterruptedException {
         String command = backlog.command("on");
         while (!owed.isEmpty() && command != null) {
             String segment = owed.first();
             if (!backlog.exists(segment)) {
-                LOG.error("{} was removed before the archive had it", segment);
+                LOG.error(
+                        "{} was removed before it was archived. The archive may have a gap,"
+                                + " so take a new base backup",
+                        segment);
             } else {
                 String failure =
                         backlog.archive(

@@ -2,6 +2,9 @@ package io.tamada.postgres.pooler;
 
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -12,16 +15,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/// Questions to the local server on behalf of the poolers.
+/// Queries the local server on behalf of the poolers.
 public record PooledServer(InstanceSettings settings, Sessions sessions) {
 
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /// How clients connect.
+    /// Describes how clients connect.
     ///
-    /// @param database the agent's own.
+    /// @param database the database that the agent uses.
     /// @param tls null without TLS.
     public record ServerAccess(
             ClientRules rules, String database, @Nullable ServerTls tls, ConnectionSlots slots) {}
@@ -63,7 +65,7 @@ public record PooledServer(InstanceSettings settings, Sessions sessions) {
                     ConnectionSlots.of(row.subList(5, 7)));
         } catch (SQLException failure) {
             throw new IOException(
-                    "the server's rules for clients cannot be read: " + failure.getMessage(),
+                    "cannot read the server's client authentication rules: " + failure.getMessage(),
                     failure);
         }
     }
@@ -73,7 +75,7 @@ public record PooledServer(InstanceSettings settings, Sessions sessions) {
                 settings.roles().superuser(), Sessions.SessionKind.ORDINARY, TIMEOUT, database);
     }
 
-    /// NULL is empty.
+    /// Returns NULL values as empty strings.
     static List<List<String>> rows(Connection session, String query) throws SQLException {
         List<List<String>> rows = new ArrayList<>();
         try (Statement statement = session.createStatement();

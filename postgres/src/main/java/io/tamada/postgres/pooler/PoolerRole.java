@@ -3,6 +3,9 @@ package io.tamada.postgres.pooler;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,7 +13,6 @@ import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// The role with which poolers look up the passwords of clients. It can also read the rules of
 /// `pg_hba.conf`. It learns no password of a superuser or a replication role.
@@ -37,7 +39,7 @@ public final class PoolerRole {
 
     private final PooledServer server;
 
-    /// What was made, by its oid: what somebody drops is made again.
+    /// The oids of the databases that have the function. A recreated database gets it again.
     private final Set<String> made = new HashSet<>();
 
     private InstanceSettings.@Nullable DatabaseRole known;
@@ -46,9 +48,10 @@ public final class PoolerRole {
         this.server = server;
     }
 
-    /// Makes what is missing, on a primary.
+    /// Creates the role and its functions on a primary, if they are missing.
     ///
-    /// @param everywhere whether the pooler asks in the database of each client, as old ones do.
+    /// @param everywhere whether the pooler queries the database of each client, as old PgBouncer
+    ///     versions do.
     public void provide(InstanceSettings.DatabaseRole role, boolean everywhere) throws IOException {
         try (Connection session = server.session(null)) {
             if (!role.equals(known)
@@ -83,7 +86,7 @@ public final class PoolerRole {
             }
         } catch (SQLException failure) {
             throw new IOException(
-                    "the role " + NAME + " cannot be provided: " + failure.getMessage(), failure);
+                    "cannot set up the role " + NAME + ": " + failure.getMessage(), failure);
         }
     }
 }

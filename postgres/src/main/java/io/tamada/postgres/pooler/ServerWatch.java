@@ -3,6 +3,12 @@ package io.tamada.postgres.pooler;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -10,13 +16,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// One session with the server that a pooler points at. It comes in as the pooler does, so it
-/// tells when clients can be sent there, and its end tells of the server's end in the same instant.
+/// Holds one session with the server that a pooler routes to. It logs in as the pooler does, so it
+/// shows when clients can be sent there, and it ends at the moment the server stops.
 public final class ServerWatch implements TargetWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
@@ -32,12 +34,12 @@ public final class ServerWatch implements TargetWatch {
     private final Runnable wake;
     private final HbaReader hba = new HbaReader();
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile @Nullable String problem = "it has not answered yet";
+    private volatile @Nullable String problem = "the server has not responded yet";
     private volatile @Nullable Connection session;
     private volatile boolean closed;
     private long sinceNanos = System.nanoTime();
 
-    /// @param wake hears of every change.
+    /// @param wake called after every change.
     public ServerWatch(
             Sessions sessions,
             Upstream server,
@@ -82,7 +84,7 @@ public final class ServerWatch implements TargetWatch {
                 while (!closed
                         && needsPrimary
                         && "t".equals(Sessions.one(open, "SELECT pg_is_in_recovery()"))) {
-                    report("it is no primary yet");
+                    report("the server is not a primary yet");
                     pause(5);
                 }
                 // This fails if the inspection has lost the session.
@@ -95,7 +97,7 @@ public final class ServerWatch implements TargetWatch {
                     inspect(() -> inspector.inspect(probe));
                 }
             } catch (SQLException failure) {
-                // A server that is full goes on serving the connections that the pooler has.
+                // A server without free connection slots still serves the pooler's connections.
                 boolean full = TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
                 report(full ? null : String.valueOf(failure.getMessage()));
                 if (full) {
@@ -136,7 +138,7 @@ public final class ServerWatch implements TargetWatch {
         }
     }
 
-    /// A thirtieth of the time that it has waited already.
+    /// Sleeps for a thirtieth of the time that the server has been unavailable.
     private void pause(long leastMillis) {
         LockSupport.parkNanos(
                 Math.clamp(

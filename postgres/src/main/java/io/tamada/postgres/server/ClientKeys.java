@@ -2,21 +2,25 @@ package io.tamada.postgres.server;
 
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.Properties;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ssl.NonValidatingFactory;
 import org.postgresql.ssl.WrappedFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// For connections with a client certificate: the driver itself reads keys in one form only, and
-/// libpq in all that OpenSSL knows. The driver makes one for each connection.
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Properties;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/// The socket factory for connections with a client certificate. The driver reads only one key
+/// format, whereas libpq reads all that OpenSSL supports. The driver creates one factory for each
+/// connection.
 public final class ClientKeys extends WrappedFactory {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientKeys.class);
@@ -29,8 +33,8 @@ public final class ClientKeys extends WrappedFactory {
         factory = context.getSocketFactory();
     }
 
-    /// Without a key of its own the certificate goes with libpq's usual one, or with one in its own
-    /// file; or it is not shown, and the server says whether it has to be.
+    /// If no key is configured, uses libpq's default key file or a key in the certificate file. If
+    /// there is none, no certificate is presented, and the server decides whether to accept that.
     private static KeyManager @Nullable [] identity(Properties info) throws TlsFileException {
         Path certificate = Path.of(info.getProperty("sslcert"));
         String key = info.getProperty("sslkey");
@@ -42,7 +46,7 @@ public final class ClientKeys extends WrappedFactory {
         try {
             return PemFiles.identity(certificate, Files.exists(usual) ? usual : null, password);
         } catch (TlsFileException without) {
-            LOG.debug("No client certificate is shown: {}", without.getMessage());
+            LOG.debug("Connecting without a client certificate: {}", without.getMessage());
             return null;
         }
     }
@@ -51,7 +55,7 @@ public final class ClientKeys extends WrappedFactory {
         return Path.of(System.getProperty("user.home"), ".postgresql", name);
     }
 
-    /// As libpq has it: the server's certificate is verified only where that is asked for.
+    /// As in libpq, the server's certificate is verified only if `sslmode` requests it.
     private static TrustManager @Nullable [] trust(Properties info) throws TlsFileException {
         String mode = info.getProperty("sslmode", "prefer");
         String caFile = info.getProperty("sslrootcert");

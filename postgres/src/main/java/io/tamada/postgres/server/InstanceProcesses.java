@@ -1,6 +1,9 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,19 +15,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
-/// Every process of one PostgreSQL instance: executable `postgres`, working directory the data
-/// directory. Each of them is a process group of its own, and a backend that is busy outlives its
-/// postmaster and may acknowledge writes; an instance is fenced only when none is left.
+/// All processes of one PostgreSQL server: their executable is `postgres`, and their working
+/// directory is the data directory. Each is its own process group. A busy backend survives its
+/// postmaster and may acknowledge writes, so a server is fenced only when no process is left.
 ///
-/// For use by any thread at any time, also by those that fence: no lock, no file but /proc.
+/// Any thread may use this class at any time, including fencing threads. It takes no lock and reads
+/// only /proc.
 public final class InstanceProcesses {
 
     private static final Path PROC = Path.of("/proc");
     private static final String DELETED = " (deleted)";
 
-    /// Between two rounds of SIGKILL.
+    /// The pause between two rounds of SIGKILL.
     private static final long KILL_ROUND_NANOS = 2_000_000L;
 
     /// A process in uninterruptible sleep survives SIGKILL until its disk answers.
@@ -39,8 +42,8 @@ public final class InstanceProcesses {
         this.directory = resolved(dataDirectory);
     }
 
-    /// The kernel knows a working directory by its real path. One that is yet to be made gets the
-    /// name that it will have then, links on the way to it resolved.
+    /// The kernel reports a working directory by its real path. For a directory that does not exist
+    /// yet, the links in its parent path are resolved.
     private static String resolved(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         try {
@@ -61,8 +64,8 @@ public final class InstanceProcesses {
         return directory;
     }
 
-    /// Must be called when the directory has been created or replaced: links may lead elsewhere
-    /// now.
+    /// Must be called when the directory has been created or replaced, because links may have
+    /// changed.
     public void resolveAgain() {
         directory = resolved(configured);
     }
@@ -76,10 +79,10 @@ public final class InstanceProcesses {
         return postmasterPid;
     }
 
-    /// Why the processes of the instance cannot be told from others; null when they can, or none
-    /// is known. The kernel hides what a program of another's rights does from its own user (manual
-    /// page ptrace(2), "access mode checking"): one with file capabilities, or one that the user
-    /// may execute and not read.
+    /// Returns why the server's processes cannot be identified; null if they can, or if none is
+    /// known. The kernel hides the details of some processes even from their own user (manual page
+    /// ptrace(2), "access mode checking"): those of a binary with file capabilities, or of one that
+    /// the user may execute but not read.
     public @Nullable String whyUnseen() {
         long pid = postmasterPid;
         if (pid <= 1) {
@@ -90,21 +93,23 @@ public final class InstanceProcesses {
             Path program = Files.readSymbolicLink(executable);
             return isStarting(pid) || belongs(pid) || !isAlive(pid)
                     ? null
-                    : "the server's processes cannot be recognised: it runs as "
+                    : "the server's processes cannot be recognized: the server runs as "
                             + program
-                            + ", and they are known by the name postgres; if that is a wrapper, let"
-                            + " postgresql.bin_dir name the directory of the program itself";
+                            + ", but the agent looks for executables named postgres; if"
+                            + " postgres is a wrapper, set postgresql.bin_dir to the"
+                            + " directory of the real binary";
         } catch (AccessDeniedException hidden) {
-            return "the server's processes cannot be recognised, "
+            return "the server's processes cannot be recognized, because "
                     + executable
-                    + " is not shown: take the file capabilities off the program postgres (setcap"
-                    + " -r) and let its user read it";
+                    + " is not readable: remove the file capabilities from the postgres"
+                    + " binary (setcap -r), and make the binary readable for the user"
+                    + " that runs it";
         } catch (IOException gone) {
             return null;
         }
     }
 
-    /// Whether it has yet to become the server, as it may be seen on a busy machine.
+    /// Whether the process is still the launcher, which can be observed on a busy machine.
     private static boolean isStarting(long pid) throws IOException {
         return Files.readString(PROC.resolve(Long.toString(pid)).resolve("comm"))
                 .strip()
@@ -143,7 +148,7 @@ public final class InstanceProcesses {
         return false;
     }
 
-    /// The processes of the instance, zombies left out: they run no more.
+    /// Returns the processes of the server, except for zombies.
     public List<Long> find() {
         List<Long> found = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
@@ -158,7 +163,8 @@ public final class InstanceProcesses {
         return found;
     }
 
-    /// The pids of those that SIGSTOP or a debugger holds; none when that cannot be told now.
+    /// Returns the pids of processes that SIGSTOP or a debugger has stopped; empty if that is
+    /// unknown.
     public List<String> stopped() {
         try {
             return find().stream()
@@ -175,10 +181,10 @@ public final class InstanceProcesses {
         return stat != null && field(stat, 3).equalsIgnoreCase("T");
     }
 
-    /// The postmaster as the kernel knows it, for when somebody has removed its lock file; zero
-    /// when there is none.
+    /// Finds the postmaster in the process table, in case its lock file was removed. Returns zero
+    /// if there is none.
     ///
-    /// @throws UncheckedIOException when that cannot be told now.
+    /// @throws UncheckedIOException if that cannot be determined now.
     long postmasterByChildren() {
         List<Long> pids = find();
         for (long pid : pids) {
@@ -190,10 +196,10 @@ public final class InstanceProcesses {
         return 0;
     }
 
-    /// Whether a process of the instance calls itself a child of a postmaster, as all do that serve
-    /// clients or it. Such a one may have children as well: a function can fork.
+    /// Whether the process title marks a child of a postmaster. Such a process may have children
+    /// too, because a function can fork.
     ///
-    /// @throws UncheckedIOException when that cannot be told now.
+    /// @throws UncheckedIOException if that cannot be determined now.
     static boolean isBackend(long pid) {
         Path process = PROC.resolve(Long.toString(pid));
         try {
@@ -207,7 +213,7 @@ public final class InstanceProcesses {
         }
     }
 
-    /// Those that have not exited altogether.
+    /// Returns the processes that have not exited completely.
     static List<Long> alive(List<Long> pids) {
         List<Long> alive = new ArrayList<>(pids.size());
         for (long pid : pids) {
@@ -266,7 +272,7 @@ public final class InstanceProcesses {
         return stat == null ? -1 : Long.parseLong(field(stat, 4));
     }
 
-    /// Whether a process is known to have ended and only waits for its parent to take note.
+    /// Whether a process is known to be a zombie that its parent has not reaped yet.
     static boolean isUnreaped(long pid) {
         try {
             String stat = stat(pid);
@@ -276,8 +282,8 @@ public final class InstanceProcesses {
         }
     }
 
-    /// Whether a process waits, and is neither stopped nor about to run: no signal is left that it
-    /// has not taken.
+    /// Whether a process is sleeping, and neither stopped nor runnable, so that it has no pending
+    /// signal.
     static boolean isAsleep(long pid) {
         try {
             String stat = stat(pid);
@@ -287,8 +293,8 @@ public final class InstanceProcesses {
         }
     }
 
-    /// Whether a process is there and is not a zombie. It is, as long as that cannot be told: who
-    /// takes a postmaster for dead ends what it leaves behind.
+    /// Whether a process exists and is not a zombie. Returns true if that is unknown, because a
+    /// caller that considers a postmaster dead kills its children.
     public static boolean isAlive(long pid) {
         try {
             String stat = stat(pid);
@@ -298,8 +304,8 @@ public final class InstanceProcesses {
         }
     }
 
-    /// Null when there is no such process. That a file cannot be read says nothing of that: this
-    /// process may be out of descriptors.
+    /// Returns null if there is no such process. An unreadable file does not prove that, because
+    /// the agent may be out of file descriptors.
     private static @Nullable String stat(long pid) {
         Path process = PROC.resolve(Long.toString(pid));
         try {

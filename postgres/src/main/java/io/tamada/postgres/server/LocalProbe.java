@@ -8,6 +8,11 @@ import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -18,12 +23,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Asks the local server for its status over one kept connection. For one thread, but for
-/// {@link #lastError}.
+/// Queries the status of the local server over one persistent connection. Only one thread may use
+/// it, except for {@link #lastError}.
 final class LocalProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalProbe.class);
@@ -59,7 +61,7 @@ final class LocalProbe {
         return lastError;
     }
 
-    /// How a server has answered that does not let the agent in. That is no silence.
+    /// How the server has refused the agent's login. A refusal shows that the server responds.
     enum LoginRefusal {
         NONE,
         TOO_MANY_CLIENTS,
@@ -75,15 +77,15 @@ final class LocalProbe {
         return refusal;
     }
 
-    /// @param stopping whether a failure is no news, because the server is being stopped.
-    /// @return null when the server does not answer.
+    /// @param stopping whether a failure is expected, because the server is being stopped.
+    /// @return null if the server does not respond.
     @Nullable ServerStatus query(
             Postmaster running,
             Monotonic askedAt,
             WantedParameters wanted,
             BooleanSupplier stopping) {
         if (running != connectedTo) {
-            // Kept from a former run of the server: broken, whatever it looks like.
+            // A connection to an earlier run of the server is broken, even if it looks open.
             disconnect();
             connectedTo = running;
         }
@@ -107,18 +109,18 @@ final class LocalProbe {
             }
             if (!lastError.isEmpty()) {
                 lastError = "";
-                LOG.info("PostgreSQL answers again");
+                LOG.info("PostgreSQL is responding again");
             }
             return answer;
         } catch (SQLException failure) {
             disconnect();
             if (isKept && isEnd(failure)) {
-                // People end sessions that look idle; the server itself may be well.
+                // Operators terminate sessions that look idle; the server itself may be healthy.
                 return query(running, askedAt, wanted, stopping);
             }
             timedOut = Sessions.isCausedBy(failure, List.of(SocketTimeoutException.class));
             LoginRefusal told = refusal(failure);
-            // Behind a lock that hangs, the clients' places fill up too.
+            // Sessions that wait for a stuck lock also fill the connection slots.
             refusal =
                     told == LoginRefusal.NONE
                                     || Sessions.isVerdict(failure)
@@ -138,7 +140,7 @@ final class LocalProbe {
         }
     }
 
-    /// Whether the session was ended, and not only silent.
+    /// Whether the session was terminated, as opposed to not responding.
     private static boolean isEnd(SQLException failure) {
         return Sessions.state(failure).startsWith(ENDED_BY_SOMEBODY)
                 || Sessions.isCausedBy(failure, List.of(SocketException.class, EOFException.class));
@@ -151,8 +153,8 @@ final class LocalProbe {
         return Sessions.isLockedOut(failure) ? LoginRefusal.WRONG_LOGIN : LoginRefusal.NONE;
     }
 
-    /// A standby without a WAL receiver tells its exact timeline in the replication protocol
-    /// only.
+    /// A standby without a WAL receiver reports its exact timeline only in the replication
+    /// protocol.
     private void learnTimeline(ServerStatus answer) {
         DatabaseRole role = settings.roles().superuser();
         try (Connection replication =
@@ -167,11 +169,11 @@ final class LocalProbe {
         }
     }
 
-    /// Says it once.
+    /// Logs each distinct error once.
     void recordError(String text) {
         if (!text.equals(lastError)) {
             lastError = text;
-            LOG.warn("PostgreSQL does not answer: {}", text);
+            LOG.warn("PostgreSQL is not responding: {}", text);
         }
     }
 

@@ -3,6 +3,11 @@ package io.tamada.postgres.server;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,23 +20,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Whether the server takes new clients. A postmaster that hangs lets those who are in go on, this
-/// agent among them, so that only a new one can tell.
+/// Checks whether the server accepts new connections. If the postmaster hangs, existing sessions
+/// continue, including the agent's, so only a new connection shows the problem.
 ///
-/// As long as nobody waits in the kernel's queue for the postmaster, nothing is tried: each attempt
-/// is a line in the log of a server with `log_connections`.
+/// No connection is attempted while the kernel's accept queue is empty, because each attempt is a
+/// line in the log of a server with `log_connections`.
 final class NewClientCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(NewClientCheck.class);
 
     private static final int RESPONSE_TIMEOUT_MILLIS = 2_000;
 
-    /// `SSLRequest`: the one thing that a server answers before it looks at who is there, and
-    /// whether it has a place left.
+    /// `SSLRequest` is the only message that a server answers before it authenticates the client
+    /// and checks for a free connection slot.
     private static final byte[] SSL_REQUEST = {0, 0, 0, 8, 4, (byte) 0xd2, 0x16, 0x2f};
 
     private static final List<Path> SOCKETS =
@@ -55,13 +57,13 @@ final class NewClientCheck {
         this.address = address;
     }
 
-    /// Since when nobody new gets in; null while somebody does, or nobody wants to.
+    /// Since when new connections hang; null while they are accepted or none is waiting.
     @Nullable Monotonic refusingSince() {
         return refusingSince;
     }
 
-    /// Looks again and again. A server that does not answer those who are in is no matter of its
-    /// door.
+    /// Checks repeatedly. The check is skipped while the server does not even respond to existing
+    /// sessions.
     void watch(Supplier<Duration> interval, BooleanSupplier answers, BooleanSupplier closed) {
         try {
             while (!closed.getAsBoolean()) {
@@ -77,7 +79,7 @@ final class NewClientCheck {
         }
     }
 
-    /// Another postmaster, or none: what was found says nothing about it.
+    /// Forgets the result, because it does not apply to another postmaster.
     private void forget() {
         refusingSince = null;
     }
@@ -87,12 +89,12 @@ final class NewClientCheck {
         Monotonic asked = time.now();
         if (!isAnybodyWaiting(port) || answers()) {
             if (refusingSince != null) {
-                LOG.info("PostgreSQL takes new clients again");
+                LOG.info("PostgreSQL accepts new connections again");
             }
             refusingSince = null;
         } else if (refusingSince == null) {
             refusingSince = asked;
-            LOG.warn("PostgreSQL takes no new clients; those that are connected go on");
+            LOG.warn("PostgreSQL is not accepting new connections; existing sessions continue");
         }
     }
 
@@ -114,7 +116,7 @@ final class NewClientCheck {
     }
 
     private static boolean isAnybodyWaiting(Path file, int port) {
-        // For a larger piece the kernel would go through its whole table of connections.
+        // For a larger read, the kernel would scan its whole connection table.
         try (BufferedReader lines =
                 new BufferedReader(
                         Channels.newReader(
@@ -126,7 +128,7 @@ final class NewClientCheck {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] fields = line.strip().split("\\s+", QUEUES + 2);
                 if (fields.length <= QUEUES || !fields[STATE].equals(LISTENS)) {
-                    // Those that listen come first; the others may be thousands.
+                    // Listening sockets come first; thousands of others may follow.
                     return false;
                 }
                 if (hex(fields[LOCAL_ADDRESS]) == port && hex(fields[QUEUES]) > 0) {

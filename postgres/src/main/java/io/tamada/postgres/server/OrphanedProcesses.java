@@ -1,6 +1,10 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,11 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Ends what a postmaster has left behind. Most backends see its death and leave by themselves; a
-/// busy one does not, still acknowledges writes, and holds the shared memory that a new
+/// Kills the processes that a postmaster has left behind. Most backends notice its death and exit.
+/// A busy one does not: it still acknowledges writes, and holds the shared memory that a new
 /// postmaster needs.
 public final class OrphanedProcesses {
 
@@ -26,9 +28,9 @@ public final class OrphanedProcesses {
 
     private OrphanedProcesses() {}
 
-    /// Returns when none is left. Only those that are there now: another postmaster may be
-    /// started by somebody else in the meantime. And never what has a living postmaster, even if
-    /// the caller took that for dead.
+    /// Returns when no orphan is left. Only the processes that exist now are considered, because
+    /// someone may start another postmaster meanwhile. Children of a live postmaster are never
+    /// killed, even if the caller considered it dead.
     public static void end(InstanceProcesses processes, BooleanSupplier givenUp) {
         List<Long> left = found(processes, givenUp);
         long patientUntil = System.nanoTime() + TIMEOUT.toNanos();
@@ -39,7 +41,7 @@ public final class OrphanedProcesses {
                 orphans = withoutPostmaster(InstanceProcesses.alive(left));
                 left = orphans;
             } catch (UncheckedIOException unknown) {
-                // Nobody is killed for what cannot be told.
+                // No process is killed while its state is unknown.
                 orphans = List.of();
             }
             if (left.isEmpty()) {
@@ -47,7 +49,10 @@ public final class OrphanedProcesses {
             }
             if (!orphans.isEmpty() && System.nanoTime() - patientUntil > 0) {
                 if (!told) {
-                    LOG.warn("Killing {} processes that outlived their postmaster", orphans.size());
+                    LOG.warn(
+                            "Killing {} server processes that kept running after their"
+                                    + " postmaster exited",
+                            orphans.size());
                     told = true;
                 }
                 for (long pid : orphans) {
@@ -71,7 +76,10 @@ public final class OrphanedProcesses {
                 return processes.find();
             } catch (IllegalStateException unreadable) {
                 if (!told) {
-                    LOG.error("Looking again for what a postmaster has left behind", unreadable);
+                    LOG.error(
+                            "Cannot list the processes that the postmaster left behind;"
+                                    + " retrying",
+                            unreadable);
                     told = true;
                 }
             }
@@ -93,10 +101,10 @@ public final class OrphanedProcesses {
         }
     }
 
-    /// Backends are children of their postmaster, and of somebody else once it has exited. For
-    /// /proc alone: the disk with postmaster.pid may hang.
+    /// Backends are children of their postmaster, and are reparented when it exits. This method
+    /// reads only /proc, because the disk with postmaster.pid may hang.
     ///
-    /// @throws UncheckedIOException when that cannot be told now.
+    /// @throws UncheckedIOException if the parents cannot be determined now.
     private static List<Long> withoutPostmaster(List<Long> pids) {
         Map<Long, Long> parents = new LinkedHashMap<>();
         for (long pid : pids) {

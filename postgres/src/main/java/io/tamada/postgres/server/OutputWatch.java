@@ -2,15 +2,17 @@ package io.tamada.postgres.server;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.OutputFile;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Keeps what the server prints from filling the disk. Where no logging collector is on, that is
-/// all that it says, for months.
+/// Keeps the server's output from filling the disk. Without the logging collector, that output is
+/// the whole server log.
 public final class OutputWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutputWatch.class);
@@ -35,7 +37,9 @@ public final class OutputWatch implements AutoCloseable {
             try {
                 OutputFile.limit(file, LIMIT_BYTES);
             } catch (IOException failure) {
-                LOG.warn("The server's output was cut, not kept: {}", FileFailure.text(failure));
+                LOG.warn(
+                        "The server's output file was truncated without keeping a copy: {}",
+                        FileFailure.text(failure));
             }
             try {
                 TimeUnit.NANOSECONDS.sleep(INTERVAL.toNanos());

@@ -7,6 +7,10 @@ import io.tamada.core.wal.TimelineHistory;
 import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -18,17 +22,15 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Asks a primary elsewhere on which timeline it is, and how that one came about, in the
-/// replication protocol: that is what its `pg_hba.conf` lets us speak.
+/// Queries the timeline and the timeline history of a remote primary. It uses the replication
+/// protocol, because that is what the remote `pg_hba.conf` allows.
 public final class RemoteTimelineQuery {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteTimelineQuery.class);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Nobody listens, it is starting, or it has no place for another standby.
+    /// The server is not listening, is starting, or has no free WAL sender.
     private static final Set<String> UNREACHABLE_STATES = Set.of("08001", "57P03", "53300");
 
     private final InstanceParts instance;
@@ -43,7 +45,7 @@ public final class RemoteTimelineQuery {
                         instance.sessions()
                                 .remote(server, role, SessionKind.REPLICATION, RESPONSE_TIMEOUT);
                 Statement statement = connection.createStatement()) {
-            // The first came with PostgreSQL 14; libpq asks so too.
+            // in_hot_standby exists since PostgreSQL 14; libpq checks in the same way.
             String inRecovery =
                     connection.getMetaData().getDatabaseMajorVersion() < 14
                             ? "SHOW transaction_read_only"
@@ -59,18 +61,21 @@ public final class RemoteTimelineQuery {
                             : TimelineFiles.parse(
                                     answer(statement, "TIMELINE_HISTORY " + timeline, 2)));
         } catch (SQLException failure) {
-            LOG.debug("{} does not tell its timeline: {}", server, failure.getMessage());
+            LOG.debug("Cannot read the timeline of {}: {}", server, failure.getMessage());
             return isUnreachable(failure)
                     ? RemotePrimary.UNREACHABLE
                     : RemotePrimary.UNKNOWN_TIMELINE;
         } catch (IllegalArgumentException unreadable) {
-            LOG.debug("{} tells a timeline of its own kind: {}", server, unreadable.getMessage());
+            LOG.debug(
+                    "{} reported a timeline that cannot be parsed: {}",
+                    server,
+                    unreadable.getMessage());
             return RemotePrimary.UNKNOWN_TIMELINE;
         }
     }
 
-    /// Whether it cannot be streamed from either. libpq may know a way to log in that the driver
-    /// does not: then the server may be followed all the same.
+    /// Whether streaming from the server would fail too. libpq may support an authentication method
+    /// that the driver does not, and then the server can still be followed.
     private static boolean isUnreachable(SQLException failure) {
         return UNREACHABLE_STATES.contains(Sessions.state(failure))
                 || Sessions.isCausedBy(

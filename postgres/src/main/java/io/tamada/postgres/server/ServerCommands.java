@@ -9,15 +9,17 @@ import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The short commands: upstream, configuration, checkpoint.
 public final class ServerCommands {
@@ -29,7 +31,7 @@ public final class ServerCommands {
 
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
-    /// The time that the rest of a change of files has when the agent ends.
+    /// How long an exiting agent waits for a configuration write to finish.
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String REFUSED_RULES =
@@ -43,13 +45,13 @@ public final class ServerCommands {
     /// Touched by the queue's thread only.
     private int nudges;
 
-    /// Whether files may say what the server was never told: so it is after a write that has failed
-    /// in the middle, and for an agent that has just started, whose former life may have died
-    /// between a write and the signal. Touched by the queue's thread only.
+    /// Whether the files may contain changes that the server has not reloaded. That is the case
+    /// after a partly failed write, and after the start of the agent, whose previous run may have
+    /// died between a write and the signal. Only the queue's thread uses this field.
     private boolean reloadPending = true;
 
-    /// Whether a change has found no server that answers. One that starts may have read its files
-    /// before, and one that is only slow has not seen them at all.
+    /// Whether a change was requested while the server was not responding. A starting server may
+    /// have read its files earlier, and a slow one has not seen the change at all.
     private volatile boolean isDue;
 
     private long lastNudgeNanos;
@@ -66,7 +68,7 @@ public final class ServerCommands {
         return submitResult(commands.add("follow", () -> pointAt(command.upstream())));
     }
 
-    /// Whether the server may be about to be told something.
+    /// Whether a command for the server may be in progress.
     public boolean areUnderWay() {
         return commands.isWorking();
     }
@@ -76,10 +78,10 @@ public final class ServerCommands {
         commands.close(LAST_WRITE_TIMEOUT);
     }
 
-    /// File work that may wait for the commands before it.
+    /// Queues file work behind the earlier commands.
     public void later(String key, CommandQueue.Work work) {
         if (!commands.add(key, work)) {
-            LOG.warn("{} is left out: too many commands are in front of it", key);
+            LOG.warn("Skipping the task {}: the command queue is full", key);
         }
     }
 
@@ -87,7 +89,7 @@ public final class ServerCommands {
         return submitResult(checkpoints.add("checkpoint", this::runCheckpoint));
     }
 
-    /// A callback hears of it in any case, as in Patroni: somebody has asked for it.
+    /// Always runs the callback, as Patroni does, because the reload was requested explicitly.
     public void reload() {
         later(
                 "reload",
@@ -100,9 +102,8 @@ public final class ServerCommands {
                 });
     }
 
-    /// Brings what was chosen into force on a server that runs. It is told to reload whether a file
-    /// has changed or not: this is asked for because something else is in force, and the file may
-    /// say the right thing already.
+    /// Applies the chosen synchronous settings to a running server. It reloads even if no file has
+    /// changed, because the effective settings differ while the file may already be correct.
     public SubmitResult synchronize() {
         return submitResult(
                 commands.add(
@@ -115,11 +116,11 @@ public final class ServerCommands {
 
     public void configure() {
         if (!commands.add("configuration", this::reconfigure)) {
-            LOG.warn("The configuration waits: too many commands are in front of it");
+            LOG.warn("The configuration change is delayed: the command queue is full");
         }
     }
 
-    /// The server answers, be it with a refusal.
+    /// Called when the server responds, even if it refuses the login.
     public void answering() {
         if (isDue) {
             configure();
@@ -129,14 +130,16 @@ public final class ServerCommands {
     public static SubmitResult submitResult(boolean queued) {
         return queued
                 ? new SubmitResult.Accepted()
-                : new SubmitResult.Refused(CommandQueue.LIMIT + " commands wait already");
+                : new SubmitResult.Refused(CommandQueue.LIMIT + " commands are already queued");
     }
 
     private void pointAt(@Nullable Upstream upstream) throws IOException, InterruptedException {
         Postmaster postmaster = instance.monitor().postmaster();
         ServerStatus status = instance.monitor().status();
         if (postmaster == null || status == null || !status.inRecovery()) {
-            LOG.info("Not following {}: the server is no standby that answers", named(upstream));
+            LOG.info(
+                    "Not following {}: the local server is not a standby, or is not responding",
+                    named(upstream));
             return;
         }
         instance.configuration().follow(upstream);
@@ -157,8 +160,8 @@ public final class ServerCommands {
         return upstream == null ? "the archive" : upstream.toString();
     }
 
-    /// A new upstream is tried again at once while it gets ready for us; a standby that still
-    /// does not stream after that has another reason, and its log should not fill with reloads.
+    /// A new upstream is retried at once while it gets ready. If the standby still does not stream
+    /// after that, the cause is elsewhere, and reloads should not fill its log.
     private boolean isNudgeDue() {
         long now = System.nanoTime();
         if (nudges >= NUDGES_AT_ONCE && now - lastNudgeNanos < NUDGE_INTERVAL.toNanos()) {
@@ -169,7 +172,7 @@ public final class ServerCommands {
         return true;
     }
 
-    /// For those who listen, what synchronous mode changes by itself is no reload.
+    /// Changes that synchronous mode makes by itself do not trigger the `on_reload` callback.
     private void reconfigure() throws IOException, InterruptedException {
         if (applyConfiguration()) {
             instance.callbacks().reloaded();
@@ -179,7 +182,7 @@ public final class ServerCommands {
     /// @return whether a file has changed.
     private boolean applyConfiguration() throws IOException, InterruptedException {
         instance.monitor().expect(instance.configuration().wanted());
-        // Before the look: an answer that comes meanwhile finds it.
+        // The flag is set before the status is read, so that a concurrent response sees it.
         isDue = true;
         Postmaster postmaster = instance.monitor().postmaster();
         ServerStatus status = instance.monitor().status();
@@ -190,8 +193,8 @@ public final class ServerCommands {
             return false;
         }
         if (status.inRecovery() && instance.state().isRestored()) {
-            // A restored cluster recovers by the settings that it was started with: others could
-            // end that in the middle of its archive.
+            // A restored cluster recovers with the settings that it was started with, because other
+            // settings could end recovery in the middle of its archive.
             return false;
         }
         isDue = false;
@@ -203,7 +206,7 @@ public final class ServerCommands {
         reloadPending = true;
         boolean changed = instance.configuration().write(part).changed();
         if (changed) {
-            LOG.info("The configuration has changed; PostgreSQL reloads it");
+            LOG.info("The configuration has changed; reloading PostgreSQL");
         }
         if (changed || due) {
             postmaster.signal(PosixKill.SIGHUP);
@@ -216,17 +219,19 @@ public final class ServerCommands {
         return changed;
     }
 
-    /// A server that lets nobody of ours in has to hear of a pg_hba.conf that would.
+    /// Reloads a server that refuses the agent's login, so that it reads a corrected pg_hba.conf.
     private void admitAgain(Postmaster postmaster) throws IOException {
         if (instance.configuration().writeAccess()) {
-            LOG.info("pg_hba.conf has changed; PostgreSQL, which shuts the agent out, reloads it");
+            LOG.info(
+                    "pg_hba.conf has changed; reloading PostgreSQL, which currently refuses"
+                            + " the agent's login");
         }
         postmaster.signal(PosixKill.SIGHUP);
         instance.monitor().poke();
     }
 
-    /// One wrong line in pg_hba.conf, and a server that runs goes on with the rules of before.
-    /// After a gate those let nobody in.
+    /// If one line of pg_hba.conf is invalid, a running server keeps its previous rules. After a
+    /// connection block, those rules admit no clients.
     private void logRefusedRules() {
         DatabaseRole superuser = instance.settings().roles().superuser();
         try (Connection connection =
@@ -235,7 +240,8 @@ public final class ServerCommands {
                 ResultSet rows = statement.executeQuery(REFUSED_RULES)) {
             while (rows.next()) {
                 LOG.error(
-                        "pg_hba.conf, line {}: {}; the server goes on with the rules that it had",
+                        "pg_hba.conf, line {}: {}; PostgreSQL continues to use the previous"
+                                + " rules",
                         rows.getInt("line_number"),
                         rows.getString("error"));
             }
@@ -246,7 +252,7 @@ public final class ServerCommands {
 
     private void runCheckpoint() throws SQLException {
         run("CHECKPOINT", CHECKPOINT_TIMEOUT);
-        // Somebody may wait for it: what the control file says tells that it is done.
+        // A caller may be waiting for the checkpoint, which shows in the control file.
         instance.directory().refresh(DirectoryWatch.Freshness.EXACT);
         instance.monitor().poke();
     }

@@ -15,18 +15,20 @@ import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.files.TimedFileAccess;
 import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Knows the postmaster and the server's latest answer. One thread asks every second, and more
-/// often while somebody waits for a change; nobody who reads waits.
+/// Tracks the postmaster and the server's latest status. One thread polls every second, and more
+/// often while a caller waits for a change. Readers never block.
 public final class ServerMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerMonitor.class);
@@ -37,7 +39,8 @@ public final class ServerMonitor {
     /// With the time that an answer may take, still less than [ProbeResultHolder#FRESH].
     private static final Duration RESTING_INTERVAL = Duration.ofSeconds(2);
 
-    /// A cluster whose loop waits so long is in no hurry, once nothing has happened for as long.
+    /// Polling slows down if `loop_wait` is at least this long and nothing has changed for this
+    /// long.
     private static final Duration CALM = Duration.ofSeconds(10);
 
     private final InstanceSettings settings;
@@ -65,8 +68,8 @@ public final class ServerMonitor {
     private volatile boolean lockLeft;
     private volatile boolean commitsWaited;
 
-    /// What a primary has said last, which the same postmaster remains: one that lets nobody in is
-    /// none that is gone.
+    /// The last status of a primary, which the same postmaster remains. A primary that refuses
+    /// logins is not down.
     private volatile @Nullable ServerStatus asPrimary;
 
     private volatile boolean isStandby;
@@ -149,7 +152,7 @@ public final class ServerMonitor {
             try {
                 tick();
             } catch (RuntimeException | IOException failure) {
-                LOG.warn("The look at the local server has failed", failure);
+                LOG.warn("Cannot check the state of the local server", failure);
             }
             awaitNextPoll(beganNanos);
         }
@@ -162,7 +165,7 @@ public final class ServerMonitor {
         mayRest = config.loopWait().compareTo(CALM) >= 0 && !config.synchronous().isOn();
     }
 
-    /// Whether nothing has happened for a while, in a cluster that is in no hurry.
+    /// Whether nothing has changed for a while, in a cluster that allows slower polling.
     public boolean rests() {
         return mayRest
                 && status != null
@@ -170,7 +173,7 @@ public final class ServerMonitor {
                 && System.nanoTime() - changedAtNanos > CALM.toNanos();
     }
 
-    /// Asks now.
+    /// Polls the server now.
     public void poke() {
         changedAtNanos = System.nanoTime();
         pace.poke();
@@ -181,7 +184,7 @@ public final class ServerMonitor {
         return pace;
     }
 
-    /// Since when nobody new gets in, though the server answers; null while it takes clients.
+    /// Since when new connections hang although the server responds; null while it accepts them.
     public @Nullable Monotonic refusingSince() {
         return status == null ? null : newClients.refusingSince();
     }
@@ -191,8 +194,8 @@ public final class ServerMonitor {
         return probeResults.access().failure();
     }
 
-    /// @param beganNanos when the last look began: answers that take long are not asked for less
-    ///     often.
+    /// @param beganNanos when the last poll began, so that slow responses do not lower the polling
+    ///     rate.
     private void awaitNextPoll(long beganNanos) {
         boolean starting = postmaster != null && status == null && !stopping && !refuses;
         Duration elapsed = Duration.ofNanos(System.nanoTime() - beganNanos);
@@ -233,7 +236,7 @@ public final class ServerMonitor {
         noteClientAccess(isReady ? running : null, answer, askedAt);
         boolean isFull = refusal == LocalProbe.LoginRefusal.TOO_MANY_CLIENTS;
         boolean isOnlySlow = clients.isOnlyStatusSlow();
-        // A server that nobody knows as a primary may be one only when it is full.
+        // A server of unknown role may be treated as a primary only if it is full.
         refuses =
                 asPrimary == null
                         ? isFull && !isStandby
@@ -247,8 +250,8 @@ public final class ServerMonitor {
         } else if (running != null && status == null && !stopping) {
             progressCounter.ofStart(processes.find());
         }
-        // What the control file says of a stop decides whether it gets on, and for which
-        // parameters a standby's replay waits.
+        // The control file shows whether a stop makes progress, and which parameters a standby's
+        // replay is waiting for.
         boolean isPaused = answer != null && answer.replayPaused();
         Freshness freshness =
                 running == null || stopping || isPaused ? Freshness.EXACT : Freshness.RELAXED;
@@ -307,7 +310,8 @@ public final class ServerMonitor {
                 || !followers(before).equals(followers(after));
     }
 
-    /// Who streams, and who is waited for: synchronous mode has to follow that soon.
+    /// Lists the standbys that stream or are waited for. Synchronous mode must react to changes
+    /// quickly.
     private static List<String> followers(ServerStatus status) {
         return status.replication().stream()
                 .map(c -> c.applicationName() + ' ' + c.state() + ' ' + c.syncPriority())
@@ -329,7 +333,7 @@ public final class ServerMonitor {
                 new ProbeResultHolder.ProbeReading(known, askedAt, memberState.apply(observe())));
     }
 
-    /// Looks for a postmaster that somebody else has started. Null when there is none.
+    /// Searches for a postmaster that was started externally. Returns null if there is none.
     public @Nullable Postmaster findPostmaster() {
         try {
             PostmasterPid file = PostmasterPid.read(settings.dataDirectory());
@@ -338,19 +342,19 @@ public final class ServerMonitor {
                     && processes.belongs(file.pid())) {
                 return adopt(file.pid());
             }
-            // Somebody may have removed the file: the server writes on for up to a minute, and must
-            // not be taken for down.
+            // Someone may have removed the file. The server keeps writing for up to a minute, and
+            // must not be considered down.
             long nameless = processes.postmasterByChildren();
             return nameless == 0 ? null : adopt(nameless);
         } catch (IOException unreadable) {
             probe.recordError("postmaster.pid cannot be read: " + unreadable.getMessage());
         } catch (IllegalStateException | UncheckedIOException unknown) {
-            LOG.warn("It cannot be told now whether a server runs: {}", unknown.getMessage());
+            LOG.warn("Cannot determine whether PostgreSQL is running: {}", unknown.getMessage());
         }
         return null;
     }
 
-    /// Watches a postmaster from now on. Null when it is gone already.
+    /// Starts watching a postmaster. Returns null if it has already exited.
     public synchronized @Nullable Postmaster adopt(long pid) {
         Postmaster known = postmaster;
         if (known != null && known.pid() == pid) {
@@ -368,7 +372,7 @@ public final class ServerMonitor {
         return found;
     }
 
-    /// How long ago a server that answered has ended without our asking; null when it has not.
+    /// How long ago a responding server exited unexpectedly; null if it did not.
     public synchronized @Nullable Duration sinceUnaskedExit() {
         Monotonic since = notAnsweringSince;
         return crashed && hadAnswered && since != null ? since.until(time.now()) : null;
@@ -392,7 +396,7 @@ public final class ServerMonitor {
         }
         if (crashed) {
             LOG.warn(
-                    "The postmaster (pid {}) has exited, and this agent has not asked it to",
+                    "The postmaster (pid {}) has exited unexpectedly; the agent did not stop it",
                     gone.pid());
         }
         try {
@@ -400,7 +404,7 @@ public final class ServerMonitor {
             lockLeft = crashed && hasLeftLock(gone);
             directory.refreshWithTimeout(Freshness.EXACT, DirectoryWatch.TIMEOUT);
         } catch (RuntimeException bug) {
-            LOG.error("What the postmaster has left behind could not be looked at", bug);
+            LOG.error("Cannot clean up after the exit of the postmaster", bug);
         } finally {
             synchronized (this) {
                 if (postmaster == gone) {
@@ -456,7 +460,7 @@ public final class ServerMonitor {
         return postmaster == null && !orphansLeft;
     }
 
-    /// From now on the server's answers do not count: it is being stopped.
+    /// Marks the server as stopping, so that its responses are ignored.
     public void stopping() {
         synchronized (this) {
             stopping = true;

@@ -7,6 +7,12 @@ import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
+
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -24,10 +30,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Opens the agent's own connections.
 public final class Sessions {
@@ -52,17 +54,18 @@ public final class Sessions {
         REPLICATION
     }
 
-    /// The class of SQLSTATEs that has invalid authorisations.
+    /// The SQLSTATE class for invalid authorization.
     private static final String WRONG_LOGIN = "28";
 
-    /// The driver's word for a way to log in that it does not know, or has no password for.
+    /// The driver's SQLSTATE for an authentication method that it does not support, or has no
+    /// password for.
     private static final String CONNECTION_REJECTED = "08004";
 
     private static final String WRONG_PASSWORD = "28P01";
 
     private static final String NO_SUCH_DATABASE = "3D000";
 
-    /// By `ALTER DATABASE ... ALLOW_CONNECTIONS false`.
+    /// The SQLSTATE after `ALTER DATABASE ... ALLOW_CONNECTIONS false`.
     private static final String CLOSED_DATABASE = "55000";
 
     private static final String TEMPLATE = "template1";
@@ -71,11 +74,11 @@ public final class Sessions {
             "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND NOT datistemplate"
                     + " ORDER BY datname LIMIT 1";
 
-    /// The ways of the agent into its own server.
+    /// The ways in which the agent logs in to its own server.
     private enum LoginPath {
-        /// As everybody does, by the settings.
+        /// Logs in like any client, with the configured settings.
         USUAL,
-        /// The same without the code that users have run at each login.
+        /// Logs in without preloaded libraries and login triggers.
         WITHOUT_USERS_CODE,
         /// Uses the line of `pg_hba.conf` that is the agent's alone.
         OWN
@@ -97,14 +100,15 @@ public final class Sessions {
         this.settings = settings;
     }
 
-    /// The database in which the agent asks its own questions (`postgresql.database`).
+    /// The database in which the agent runs its own queries (`postgresql.database`).
     public String database() {
         return settings.localAccess().database();
     }
 
-    /// To the local server.
+    /// Connects to the local server.
     ///
-    /// @param responseTimeout for each answer; rounded up to a second while connecting.
+    /// @param responseTimeout applies to each response; it is rounded up to a second while
+    ///     connecting.
     public Connection local(DatabaseRole role, SessionKind kind, Duration responseTimeout)
             throws SQLException {
         return local(role, kind, responseTimeout, null);
@@ -159,7 +163,7 @@ public final class Sessions {
         }
     }
 
-    /// Where to try once more; null where that is of no use.
+    /// Returns the login path for a second attempt, or null if none would help.
     private static @Nullable LoginPath otherLoginPath(SQLException refused, DatabaseRole role) {
         if (isLockedOut(refused)) {
             return role.password() == null || state(refused).equals(WRONG_PASSWORD)
@@ -191,7 +195,7 @@ public final class Sessions {
             properties.setProperty("sslmode", "disable");
             return open(localAddress(), properties, responseTimeout, database);
         }
-        // Without encryption first: it is this machine, and TLS costs memory.
+        // An unencrypted connection is tried first, because it is local and TLS costs memory.
         properties.putIfAbsent("sslmode", kind == SessionKind.LOGIN_CHECK ? "prefer" : "allow");
         LocalAccess access = settings.localAccess();
         if (kind == SessionKind.REPLICATION ? access.socketForReplication() : access.socket()) {
@@ -221,8 +225,8 @@ public final class Sessions {
                 database);
     }
 
-    /// Whether the local server gets as far as to look at a login, in a place that its clients
-    /// cannot take. A refusal will do, so this needs neither password nor certificate.
+    /// Whether the local server gets as far as checking a login, in a connection slot that clients
+    /// cannot take. A refusal is enough, so this needs neither password nor certificate.
     boolean checksLogins(DatabaseRole role, Duration responseTimeout) {
         try (Connection _ =
                 local(
@@ -246,27 +250,27 @@ public final class Sessions {
                 .anyMatch(cause -> kinds.stream().anyMatch(kind -> kind.isInstance(cause)));
     }
 
-    /// Whether a server has looked at a login and does not like it.
+    /// Whether a server has checked a login and refused it.
     static boolean isVerdict(SQLException failure) {
         String state = state(failure);
         return state.startsWith(WRONG_LOGIN) || state.equals(CONNECTION_REJECTED);
     }
 
-    /// Whether the agent is kept out by what somebody has set, here or on the server: that is no
-    /// silence. A certificate that has run out is such a thing, too.
+    /// Whether a setting of the agent or the server prevents the login, so that the server is not
+    /// simply unresponsive. An expired certificate also counts.
     static boolean isLockedOut(SQLException failure) {
         return isVerdict(failure)
                 || isCausedBy(failure, List.of(TlsFileException.class, CertificateException.class));
     }
 
-    /// To another member.
+    /// Connects to another member.
     public Connection remote(
             Upstream server, DatabaseRole role, SessionKind kind, Duration responseTimeout)
             throws SQLException {
         Properties properties = properties(role, kind, responseTimeout);
         properties.putIfAbsent("sslmode", "prefer");
         if (server.isOneOfSeveral() && kind == SessionKind.ORDINARY) {
-            // Of several it is the primary that is meant.
+            // If there are several hosts, the primary is wanted.
             properties.setProperty("targetServerType", "primary");
         }
         return open(server, properties, responseTimeout, null);
@@ -302,9 +306,9 @@ public final class Sessions {
         return state(failure).equals(NO_SUCH_DATABASE) || state(failure).equals(CLOSED_DATABASE);
     }
 
-    /// A new cluster has the agent's own database when somebody has made it, and people drop the
-    /// usual one, too. A session in template1 would keep them from making databases, so it only
-    /// tells another one.
+    /// Connects to another database. In a new cluster, the configured database exists only after
+    /// someone has created it, and `postgres` may have been dropped. A session in template1 would
+    /// block CREATE DATABASE, so it is used only to find another database.
     private static Connection elsewhere(String host, String port, Properties properties)
             throws SQLException {
         try {
@@ -330,7 +334,7 @@ public final class Sessions {
                 DRIVER.connect(
                         "jdbc:postgresql://" + address + "/" + encoded(database), properties);
         if (connection == null) {
-            throw new SQLException("the driver does not take the address " + address);
+            throw new SQLException("the JDBC driver does not accept the address " + address);
         }
         return connection;
     }
@@ -356,7 +360,7 @@ public final class Sessions {
                 case "sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword" ->
                         properties.setProperty(option.getKey(), option.getValue());
                 default -> {
-                    // The driver does not know libpq's other words.
+                    // The driver does not support libpq's other keywords.
                 }
             }
         }
@@ -427,8 +431,9 @@ public final class Sessions {
             boolean isGone = Files.notExists(socket);
             if (isGone && !isSocketGone) {
                 LOG.warn(
-                        "{} is gone though PostgreSQL runs: the agent goes on over TCP, and clients"
-                                + " that need the socket get in after a restart of PostgreSQL",
+                        "The socket {} is missing although PostgreSQL is running. The agent"
+                                + " connects over TCP instead. Restart PostgreSQL to recreate the"
+                                + " socket for clients that need it",
                         socket);
             }
             isSocketGone = isGone;

@@ -4,6 +4,10 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,11 +18,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The lock files of a server that is dead, but that its parent has not reaped yet: it still
-/// counts as alive for the next one, which would refuse to start.
+/// Handles the lock files of a dead server that its parent has not reaped yet. The next server
+/// would consider it alive and refuse to start.
 public final class StaleLock {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleLock.class);
@@ -40,8 +42,8 @@ public final class StaleLock {
         DurableFiles.remove(data.resolve("postmaster.pid"));
     }
 
-    /// A socket's lock outlives a data directory that was replaced. Its pid may be another
-    /// program's by now, which the server would take for a postmaster.
+    /// A socket's lock file survives the replacement of a data directory. Its pid may belong to
+    /// another process by now, which the server would mistake for a postmaster.
     public static void forgetSockets(
             InstanceSettings settings, List<Path> directories, InstanceProcesses processes) {
         for (Path directory : directories) {
@@ -54,7 +56,7 @@ public final class StaleLock {
                     DurableFiles.remove(lock);
                 }
             } catch (IOException failure) {
-                LOG.warn("{} cannot be looked at: {}", lock, FileFailure.text(failure));
+                LOG.warn("Cannot check the lock file {}: {}", lock, FileFailure.text(failure));
             }
         }
     }
@@ -68,7 +70,8 @@ public final class StaleLock {
                 && !processes.belongs(PostmasterPid.pid(lines));
     }
 
-    /// What a power loss has left. The server takes it for one that is being written, for ever.
+    /// Removes an empty lock file left by a power loss. The server would forever assume that it is
+    /// still being written.
     private static void forgetEmpty(Path lock) throws IOException {
         if (Files.exists(lock)
                 && Files.size(lock) == 0

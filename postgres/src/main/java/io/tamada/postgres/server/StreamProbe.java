@@ -8,12 +8,7 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-import java.net.SocketTimeoutException;
-import java.nio.file.Files;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
@@ -21,8 +16,15 @@ import org.postgresql.util.PSQLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out why a standby does not stream: asks its upstream for WAL as the standby would, and
-/// reads the answer. A thread of its own; whoever reads what it knows does not wait.
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// Finds out why a standby does not stream: it requests WAL from the upstream as the standby would,
+/// and reads the response. It runs in a separate thread, and readers never block.
 public final class StreamProbe implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamProbe.class);
@@ -49,8 +51,8 @@ public final class StreamProbe implements AutoCloseable {
 
     private @Nullable Postmaster delayReadFor;
 
-    /// @param wake called when the cluster that is followed has been asked.
-    /// @param rewrite writes the server's files anew and has it read them.
+    /// @param wake called when the source cluster has been queried.
+    /// @param rewrite rewrites the server's configuration files and reloads them.
     public StreamProbe(InstanceParts instance, Runnable wake, Runnable rewrite) {
         this.rewrite = rewrite;
         this.name = new UpstreamNameCheck(instance);
@@ -68,8 +70,8 @@ public final class StreamProbe implements AutoCloseable {
         return problem;
     }
 
-    /// What the cluster that this one follows has said since the server here has ended, or does not
-    /// stream; null when it has not been asked since.
+    /// The response of the source cluster since the local server stopped or ceased to stream; null
+    /// if it has not been queried since.
     public RecoveryProgress.@Nullable RemotePrimary remote() {
         return remote;
     }
@@ -93,16 +95,16 @@ public final class StreamProbe implements AutoCloseable {
                     status != null
                             && status.inRecovery()
                             && !status.streaming()
-                            // It has not asked for WAL, and may have more on disk than its position
+                            // It has not requested WAL, and may have more on disk than its position
                             // shows.
                             && !status.replayWaitsOnPurpose()
                             && status.upstream() != null;
-            // One look later: a standby that has just been pointed at somebody needs a moment.
+            // The query waits one round, because a standby with a new upstream needs a moment.
             try {
                 problem = nowThirsty && thirsty && status != null ? query(status) : null;
             } catch (RuntimeException bug) {
                 problem = null;
-                LOG.error("The upstream could not be asked", bug);
+                LOG.error("Cannot query the upstream server", bug);
             }
             thirsty = nowThirsty;
             boolean isApart =
@@ -145,7 +147,7 @@ public final class StreamProbe implements AutoCloseable {
         unanswering = running;
     }
 
-    /// Whether the cluster that is followed is to know this member by another name.
+    /// Whether this member must use another name on the source cluster.
     private boolean isRenamed() {
         Upstream there = Upstream.of(instance.configuration().remote());
         return there != null
@@ -176,7 +178,7 @@ public final class StreamProbe implements AutoCloseable {
                                             + status.position()
                                             + " TIMELINE "
                                             + status.timeline());
-            // Whatever it sends first, it sends.
+            // Any first message shows that the upstream sends WAL.
             byte[] _ = wal.readFromCopy();
             return null;
         } catch (SQLException refused) {
@@ -192,9 +194,9 @@ public final class StreamProbe implements AutoCloseable {
                     RecoveryProblem.ProblemKind.WAL_REMOVED,
                     upstream + ": " + firstLine(refused.getMessage()));
         }
-        // It sends nothing for now, which is an answer too: a server that has sent all of its WAL
-        // only speaks up after a while. And at the end of a timeline it answers with rows, which
-        // the driver does not expect here.
+        // A timeout is no error, because a server that has sent all its WAL stays quiet for a
+        // while. At the end of a timeline it responds with rows, which the driver does not expect
+        // here.
         boolean serverSaidNo =
                 refused instanceof PSQLException answer && answer.getServerErrorMessage() != null;
         boolean isSilent = refused.getCause() instanceof SocketTimeoutException;

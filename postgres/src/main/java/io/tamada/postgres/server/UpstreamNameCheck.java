@@ -6,6 +6,10 @@ import io.tamada.core.slot.SlotName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -13,8 +17,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Whether the leader of a standby cluster can go by its own name on the cluster that it follows.
 /// A member of the same name there would be taken to have what only this one has, since PostgreSQL
@@ -43,10 +45,10 @@ final class UpstreamNameCheck {
         this.slots = new SourceSlots(instance.sessions(), RESPONSE_TIMEOUT);
     }
 
-    /// Asks now and then.
+    /// Checks the name, at most once per interval.
     ///
-    /// @param server of the other cluster.
-    /// @return whether the answer is another one than before.
+    /// @param server a server of the source cluster.
+    /// @return whether the result has changed.
     boolean check(Upstream server) {
         Duration interval = leftoverSlot ? LEFTOVER_CHECK_INTERVAL : POLL_INTERVAL;
         if (System.nanoTime() - askedAtNanos < interval.toNanos()) {
@@ -83,7 +85,10 @@ final class UpstreamNameCheck {
             leftoverSlot = namesake.isLeftover(position, flushed(statement)) && awaited.isEmpty();
             return leftoverSlot;
         } catch (SQLException failure) {
-            LOG.debug("{} does not tell its members: {}", server, failure.getMessage());
+            LOG.debug(
+                    "Cannot read the standby names and replication slots of {}: {}",
+                    server,
+                    failure.getMessage());
             return false;
         }
     }

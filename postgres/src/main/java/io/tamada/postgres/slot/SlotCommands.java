@@ -10,6 +10,11 @@ import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -19,12 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Makes, moves and drops replication slots of the local server. Each statement looks again
-/// whether it is still right: what the plan rests on may be a second old.
+/// Creates, advances and drops replication slots of the local server. Each statement rechecks its
+/// own condition, because the plan may be a second old.
 public final class SlotCommands {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotCommands.class);
@@ -57,7 +59,7 @@ public final class SlotCommands {
               FROM pg_catalog.pg_replication_slots WHERE NOT active AND slot_name = ?
             """;
 
-    /// Never back, and never beyond what this server has itself.
+    /// Never moves a slot backward, or beyond the WAL that this server has.
     private static final String ADVANCE =
             """
             SELECT pg_catalog.pg_replication_slot_advance(slot_name, target)
@@ -70,7 +72,7 @@ public final class SlotCommands {
              WHERE target > restart_lsn
             """;
 
-    /// The same for a logical slot, in its own database. It reads all WAL on the way.
+    /// Advances a logical slot, in its own database. This decodes all WAL up to the target.
     private static final String ADVANCE_LOGICAL =
             """
             SELECT pg_catalog.pg_replication_slot_advance(slot_name, target)
@@ -101,7 +103,7 @@ public final class SlotCommands {
         this.copies = copies;
     }
 
-    /// Waits a moment for what was asked for; not for logical slots that are moved along.
+    /// Waits briefly for the queued commands, except for those that advance logical slots.
     public void settle() throws InterruptedException {
         commands.awaitIdle(SETTLE_TIMEOUT);
     }
@@ -111,7 +113,7 @@ public final class SlotCommands {
                 slot,
                 () -> {
                     if (once(null, RESPONSE_TIMEOUT, CREATE, slot.name())) {
-                        LOG.info("Made the slot {}", slot.name());
+                        LOG.info("Created the replication slot {}", slot.name());
                     }
                 });
     }
@@ -126,7 +128,7 @@ public final class SlotCommands {
                             CREATE_LOGICAL,
                             slot.plugin(),
                             slot.name())) {
-                        LOG.info("Made the logical slot {}", slot.name());
+                        LOG.info("Created the logical replication slot {}", slot.name());
                     }
                 });
     }
@@ -136,7 +138,7 @@ public final class SlotCommands {
                 slot,
                 () -> {
                     if (execute(null, RESPONSE_TIMEOUT, DROP, slot.name())) {
-                        LOG.warn("Dropped the slot {}", slot.name());
+                        LOG.warn("Dropped the replication slot {}", slot.name());
                     }
                 });
     }
@@ -190,9 +192,13 @@ public final class SlotCommands {
         statement.setString(1, position.toString());
         statement.setString(2, slot);
         try (ResultSet rows = statement.executeQuery()) {
-            LOG.debug("Moved {}: {}", slot, rows.next());
+            LOG.debug("Advanced the slot {}: {}", slot, rows.next());
         } catch (SQLException failure) {
-            LOG.warn("The slot {} cannot be moved to {}: {}", slot, position, failure.getMessage());
+            LOG.warn(
+                    "Cannot advance the replication slot {} to {}: {}",
+                    slot,
+                    position,
+                    failure.getMessage());
             if (BROKEN.contains(String.valueOf(failure.getSQLState()))) {
                 copies.broken(slot);
             }
@@ -213,11 +219,11 @@ public final class SlotCommands {
                 statement.setString(1, slot.getValue().toString());
                 statement.setString(2, slot.getKey());
                 try (ResultSet rows = statement.executeQuery()) {
-                    LOG.debug("Moved {}: {}", slot.getKey(), rows.next());
+                    LOG.debug("Advanced the slot {}: {}", slot.getKey(), rows.next());
                 } catch (SQLException failure) {
-                    // One that cannot be moved is no reason to leave the others behind.
+                    // A slot that cannot be advanced must not hold back the others.
                     LOG.warn(
-                            "The slot {} cannot be moved to {}: {}",
+                            "Cannot advance the replication slot {} to {}: {}",
                             slot.getKey(),
                             slot.getValue(),
                             failure.getMessage());

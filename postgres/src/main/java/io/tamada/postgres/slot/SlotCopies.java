@@ -22,6 +22,10 @@ import io.tamada.postgres.server.ServerCommands;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -36,11 +40,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Copies logical slots from the leader. Up to PostgreSQL 16 a server makes none while it is a
-/// standby, so a copy is the leader's state file, put in place while the server is down.
+/// Copies logical slots from the leader. Up to PostgreSQL 16, a standby cannot create them, so the
+/// leader's state file is put in place while the server is down.
 public final class SlotCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotCopies.class);
@@ -99,8 +101,8 @@ public final class SlotCopies {
     /// Touched by the queue's thread only.
     private String logged = "";
 
-    /// @param stopMode of a stop that is asked for while a copy stops the server.
-    /// @param wake called when the leader has given another answer than before.
+    /// @param stopMode the mode of a stop that is requested while a copy stops the server.
+    /// @param wake called when the leader's response has changed.
     public SlotCopies(InstanceParts instance, AtomicReference<StopMode> stopMode, Runnable wake) {
         this.instance = instance;
         this.stopMode = stopMode;
@@ -111,9 +113,12 @@ public final class SlotCopies {
         return known.get();
     }
 
-    /// The copy lacks WAL that it needs; one that has come further will not.
+    /// Marks a copy that lacks required WAL. A later copy, which has advanced further, will not.
     void broken(String slot) {
-        LOG.warn("The copy of the slot {} lacks WAL; it is to be made anew", slot);
+        LOG.warn(
+                "The WAL that the local copy of the slot {} needs is missing; the slot will"
+                        + " be copied again",
+                slot);
         change(
                 old ->
                         new LeaderSlots(
@@ -145,7 +150,7 @@ public final class SlotCopies {
             try (ResultSet rows = statement.executeQuery(SLOTS)) {
                 while (rows.next()) {
                     long value = rows.getLong("catalog_xmin");
-                    // At once: the next column that is read says it of itself.
+                    // wasNull must be called at once, because it refers to the last column read.
                     Long xmin = rows.wasNull() ? null : value;
                     String restart = rows.getString("restart_lsn");
                     slots.put(
@@ -165,7 +170,7 @@ public final class SlotCopies {
         }
     }
 
-    /// Said once, not at every question.
+    /// Logs each distinct problem once.
     private void report(@org.jspecify.annotations.Nullable String problem) {
         String text = problem == null ? "" : problem;
         if (!text.isEmpty() && !text.equals(logged)) {
@@ -194,7 +199,7 @@ public final class SlotCopies {
             if (!wouldStartAgain()) {
                 return TaskResult.CANCELLED;
             }
-            operation.progress("stopping for copies of logical slots");
+            operation.progress("stopping PostgreSQL to copy logical slots");
             stopMode.set(StopMode.FAST);
             TaskResult stopped =
                     new ServerStop(instance, stopMode, () -> WalRecipients.NONE).run(operation);
@@ -227,7 +232,8 @@ public final class SlotCopies {
             List<String> reasons = instance.configuration().restartCheck().whyNoStart();
             if (!reasons.isEmpty()) {
                 report(
-                        "the standby must restart for it, and would not start again: "
+                        "copying requires a restart of the standby, which would not start"
+                                + " again: "
                                 + String.join("; ", reasons));
             }
             return reasons.isEmpty();
@@ -250,8 +256,8 @@ public final class SlotCopies {
                 }
             }
         } catch (SQLException failure) {
-            // Then the first attempt to move them along will tell.
-            LOG.debug("The copies were not looked at: {}", failure.getMessage());
+            // The first attempt to advance the slots will then reveal the problem.
+            LOG.debug("Cannot check the copied slots: {}", failure.getMessage());
         }
     }
 
@@ -260,7 +266,7 @@ public final class SlotCopies {
                 || instance.monitor().findPostmaster() != null;
     }
 
-    /// The next answer is of the time after the copy.
+    /// Forgets the leader's last response, so that the next one postdates the copy.
     private void forget(java.util.Set<String> copied) {
         known.updateAndGet(
                 old -> {
@@ -270,11 +276,13 @@ public final class SlotCopies {
                 });
     }
 
-    /// Whatever has kept the server from starting, without the copies it may start.
+    /// Removes the copies after a failed start, because the server may start without them.
     private void spoil(java.util.Set<String> copied) throws IOException {
         ReplicationSlotFiles files = new ReplicationSlotFiles(instance.settings().dataDirectory());
         for (String name : copied) {
-            LOG.warn("The server does not start with a copy of the slot {}; it is removed", name);
+            LOG.warn(
+                    "Removing the copy of the slot {}, because PostgreSQL did not start with it",
+                    name);
             files.remove(name);
         }
         known.updateAndGet(

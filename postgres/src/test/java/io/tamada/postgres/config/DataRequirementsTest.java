@@ -6,13 +6,15 @@ import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DataRequirementsTest {
 
@@ -40,12 +42,9 @@ class DataRequirementsTest {
 
         assertThat(LocalParameters.tooLittle(settings, wanted))
                 .containsExactly(
-                        "postgresql.parameters.wal_level: no server would start with less than"
-                                + " logical while it has the logical slot s5",
-                        "postgresql.parameters.max_replication_slots: no server would start with"
-                                + " less than 5 while it has the slots s1, s2, s3, s4, s5",
-                        "postgresql.parameters.max_prepared_transactions: no server would start"
-                                + " with less than 1 while it has 1 prepared transaction");
+                        "postgresql.parameters.wal_level: PostgreSQL would not start with a value below logical, because the data directory contains the logical replication slot s5",
+                        "postgresql.parameters.max_replication_slots: PostgreSQL would not start with a value below 5, because the data directory contains the replication slots s1, s2, s3, s4, s5",
+                        "postgresql.parameters.max_prepared_transactions: PostgreSQL would not start with a value below 1, because the data directory contains 1 prepared transaction");
         assertThat(
                         ServerParameters.of(settings, wanted, Map.of())
                                 .with(DataRequirements.of(data))

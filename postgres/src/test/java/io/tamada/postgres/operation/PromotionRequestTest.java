@@ -12,11 +12,13 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
-import java.nio.file.Path;
-import java.util.function.UnaryOperator;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /// Nothing takes the request for a promotion back while the server runs.
 @Unprivileged
@@ -42,7 +44,8 @@ class PromotionRequestTest {
             node.await(
                     p ->
                             p.task() instanceof ServerTask.Running running
-                                    && running.progress().equals("asked to leave recovery"));
+                                    && running.progress()
+                                            .equals("waiting for the server to leave recovery"));
 
             try (TestInstance next = node.successor(UnaryOperator.identity())) {
                 LocalPostgres seen = next.await(p -> p.status() != null);

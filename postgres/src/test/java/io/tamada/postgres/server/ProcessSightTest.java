@@ -2,17 +2,18 @@ package io.tamada.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// Processes that look like an instance: a shell and a sleep, both called `postgres`.
 @Timeout(60)
@@ -82,7 +83,7 @@ class ProcessSightTest {
         Files.copy(sleep, launcher);
         Files.copy(sleep, wrapper);
         assertThat(unseen(launcher)).isNull();
-        assertThat(unseen(wrapper)).contains("it runs as " + wrapper);
+        assertThat(unseen(wrapper)).contains("the server runs as " + wrapper);
         assertThat(unseen(sleep)).isNull();
     }
 
