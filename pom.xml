@@ -10,6 +10,13 @@
   <name>Tamada</name>
   <description>A high-availability agent for PostgreSQL.</description>
 
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0</url>
+    </license>
+  </licenses>
+
   <modules>
     <module>core</module>
     <module>platform</module>

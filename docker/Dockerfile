@@ -2,7 +2,7 @@
 #
 #   docker build -f docker/Dockerfile -t tamada .
 #
-# Behind a proxy that inspects TLS: put its authority into docker/authorities/NAME.crt first.
+# Behind a proxy that inspects TLS, first copy its CA certificate to docker/authorities/NAME.crt.
 
 ARG DEBIAN=trixie-slim
 
@@ -35,13 +35,13 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
     && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete
-# Beside the program's own list of parts, /opt/tamada/sbom.json.
+# This list of Debian packages complements the program's bill of materials, /opt/tamada/sbom.json.
 RUN mkdir -p /opt/tamada && dpkg-query --show --showformat '${Package} ${Version} ${Architecture}\n' >/opt/tamada/packages.txt
 
 COPY --from=program /program /opt/tamada
 COPY docker/tamada /usr/local/bin/tamada
-# What operators and scripts type stays what it was. A user id that a platform makes up, as OpenShift does, is in root's
-# group and in no list of users: what a node writes is that group's as well, and docker/tamada puts the user into another list.
+# The link patronictl keeps existing scripts working. Platforms such as OpenShift assign a user ID that is in the group root
+# and not in /etc/passwd. That group can therefore write the node's directories, and docker/tamada registers the user.
 RUN ln -s tamada /usr/local/bin/patronictl && ln -s tamada/runtime /opt/java \
     && install -d -o postgres -g root -m 770 /var/lib/postgresql /run/tamada /srv/node \
     && install -d -o postgres -g root -m 775 /etc/patroni \
@@ -55,24 +55,25 @@ ENV PATH=/usr/lib/postgresql/$PG_MAJOR/bin:/opt/java/bin:$PATH \
     PGDATA=/var/lib/postgresql/data \
     PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 
-# A whole life of a node, from which later ones take their classes loaded and linked: half the start-up
-# time. It is a test as well: an image whose node does not come to lead is not built.
+# Runs a node once to create the AOT cache, which halves the startup time. This is also a test: the build fails if the
+# node does not become the leader.
 COPY docker/train packaging/rehearse /tmp/
 RUN /tmp/train && rm -rf /tmp/train /tmp/rehearse /var/lib/postgresql/* /etc/patroni/* \
     # The volume is where a node can always write, also with a read-only root.
     && ln -s /var/lib/postgresql/patroni.yml /etc/patroni/patroni.yml
 
 LABEL org.opencontainers.image.title="Tamada" \
+      org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.description="One node of a highly available PostgreSQL cluster"
 
-# A node that is to leave nothing behind has its PGDATA at /srv/node/data.
+# For a node without persistent data, set PGDATA to /srv/node/data.
 VOLUME /var/lib/postgresql
 EXPOSE 5432 6432 6433 8008 2379 2380
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s \
     CMD curl --fail --silent --max-time 2 --output /dev/null "http://127.0.0.1:${PATRONI_API_PORT:-8008}/liveness"
-# PID 1 is a small C program: it reaps, passes signals on, and starts a dead agent anew while PostgreSQL lives on.
-# Started as root it hands these directories to `postgres` and goes on as that user; any other user of the group root may
-# start it, too, and the root file system may be read-only.
+# PID 1 is a small C program that reaps zombies, forwards signals, and restarts the agent while PostgreSQL keeps running.
+# If it starts as root, it makes `postgres` the owner of these directories and switches to that user. Any other user in
+# the group root can also start it, and the root file system can be read-only.
 ENTRYPOINT ["/opt/tamada/libexec/tamada-init", "--own=/var/lib/postgresql", "--own=/etc/patroni", "--own=/run/tamada", \
             "--own=/run/postgresql", \
             "/usr/local/bin/tamada", "node"]

@@ -2,7 +2,7 @@ Name: tamada
 Version: %{tamada_version}
 Release: 1
 Summary: High availability for PostgreSQL
-License: See /usr/share/doc/tamada/copyright
+License: Apache-2.0
 Requires: glibc >= %{glibc}, libstdc++, openssl, postgresql-server, util-linux, findutils
 # Red Hat itself has no package of etcd; the PostgreSQL project's repository has.
 Recommends: etcd
@@ -10,10 +10,10 @@ Suggests: haproxy, pgbouncer
 AutoReqProv: no
 
 %description
-One agent runs beside each PostgreSQL server. The agents elect a leader
-through etcd, keep exactly one primary and replace it when it fails.
+One agent runs next to each PostgreSQL server. The agents elect a leader
+through etcd, prevent a split brain, and replace a primary that fails.
 
-Tamada reads the configuration of Patroni and has the same REST API.
+Tamada reads Patroni's configuration and serves the same REST API.
 
 # The files are finished: nothing is stripped, compressed or compiled.
 %global __os_install_post %{nil}

@@ -14,7 +14,7 @@ build_layout() {
     # All files get the same timestamp as the entries of the jars.
     SOURCE_DATE_EPOCH=$(date --date="$(pom_property project.build.outputTimestamp)" +%s)
     export SOURCE_DATE_EPOCH
-    now=$(stamp src/main)-$(cd "$root" && checksum packaging)
+    now=$(stamp src/main)-$(cd "$root" && checksum packaging LICENSE)
     [ "$(cat "$layout.stamp" 2>/dev/null)" != "$now" ] || return 0
     say "bundling the program with its Java runtime"
     rm -rf "$root/target/layout"

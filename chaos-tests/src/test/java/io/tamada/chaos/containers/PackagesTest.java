@@ -28,7 +28,7 @@ class PackagesTest {
         BareMachine last = all.getLast();
         String line = "tamada setup --cluster shop --superuser-password chosen";
         for (BareMachine machine : all) {
-            assertThat(machine.install(deb)).contains("nothing is started yet");
+            assertThat(machine.install(deb)).contains("no service has been started");
             line = Machines.setUp(machine, line) + " chosen";
         }
         first.await("tamada doctor", ALL_VOTE);
@@ -185,7 +185,9 @@ class PackagesTest {
         // The scripts run in that root, and need a shell there.
         machine.run("mkdir /own && cp --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') /own");
         String rpm = "rpm --root /own --nodeps ";
-        assertThat(machine.run(rpm + "--install /tamada.rpm")).contains("nothing is started yet");
+        assertThat(machine.run(rpm + "--install /tamada.rpm")).contains("no service has been started");
+        assertThat(machine.run("rpm --root /own -q --queryformat %{LICENSE} tamada"))
+                .isEqualToIgnoringWhitespace("Apache-2.0");
         assertThat(machine.run("rpm --root /own -ql tamada"))
                 .contains(
                         "tamada@.service",
@@ -195,6 +197,7 @@ class PackagesTest {
                         "completions/tamada",
                         "tamada-guard",
                         "tamada.aot",
+                        "docs/getting-started/tutorial.md",
                         "copyright");
         assertThat(machine.run("/own/usr/bin/tamada version")).startsWith("tamada ");
         machine.run("touch /own/etc/tamada/tamada.yml && " + rpm + "--erase tamada");
