@@ -2,11 +2,11 @@ package io.tamada.chaos.cluster.comparison;
 
 import java.util.regex.Pattern;
 
-/// A difference that is meant to be, and is listed in docs/reference/patroni-differences.md.
+/// An intentional difference, which is listed in docs/reference/patroni-differences.md.
 ///
-/// @param row how its row there begins.
-/// @param against the Patroni it is seen beside.
-/// @param with the program of Tamada's operator.
+/// @param row the bold title of its paragraph on that page, without the final period.
+/// @param against the versions of Patroni that show the difference.
+/// @param with the command-line tool that is used with the Tamada cluster.
 /// @param steps a pattern of the names of steps.
 /// @param difference a pattern of a whole line of [Seen#differences(Seen)].
 record Expected(String row, Against against, With with, Pattern steps, Pattern difference) {

@@ -2,11 +2,12 @@ package io.tamada.chaos.cluster.comparison;
 
 import io.tamada.chaos.cluster.comparison.Expected.Against;
 import io.tamada.chaos.cluster.comparison.Expected.With;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The one list of differences that are meant to be, each under the beginning of its row in
+/// Lists the intentional differences from Patroni, each under the bold title of its paragraph in
 /// docs/reference/patroni-differences.md.
 final class ExpectedDifferences {
 
@@ -37,12 +38,12 @@ final class ExpectedDifferences {
         return List.copyOf(list.all);
     }
 
-    private ExpectedDifferences row(String begin) {
-        return row(begin, Against.ANY, With.ANY);
+    private ExpectedDifferences row(String title) {
+        return row(title, Against.ANY, With.ANY);
     }
 
-    private ExpectedDifferences row(String begin, Against patroni, With operator) {
-        row = begin;
+    private ExpectedDifferences row(String title, Against patroni, With operator) {
+        row = title;
         against = patroni;
         with = operator;
         return this;
@@ -62,11 +63,11 @@ final class ExpectedDifferences {
     }
 
     private void documents() {
-        row("more in the documents")
+        row("Additional fields and metrics")
                 .expect(READ + ".*", "\\+ \\.tamada\\..*")
                 .expect(
                         READ + "/cluster.*",
-                        // The way back is shown for a while after a standby has come.
+                        // The rejoin stage is shown for a while after a standby has joined.
                         "\\+ \\.members\\[]\\.(rejoin\\..*|(receive_|replay_)?lsn string)",
                         "\\+ \\.members\\[]\\.(receive|replay)_lag number")
                 .expect(
@@ -76,13 +77,13 @@ final class ExpectedDifferences {
                         "\\+ (TYPE )?postgresql_.*",
                         "\\+ (TYPE )?patroni_(master|patroni_version|cluster_leader|failover_(count|priority)|failsafe_(member|mode_enabled))\\b.*",
                         "\\+ (TYPE )?patroni_postgres_state.*");
-        row("`/liveness`, `/readiness`")
+        row("`/liveness` and `/readiness`")
                 .expect(STATE_ONLY, "type none -> application/json", "\\+ \\..*");
-        row("`/metrics`")
+        row("Content type of `/metrics`")
                 .expect(
                         READ + "/metrics.*",
                         "type (text/plain|none) -> text/plain; version=0.0.4; charset=utf-8");
-        row("HEAD and OPTIONS")
+        row("HEAD and OPTIONS requests")
                 .expect(".* (HEAD|OPTIONS) .*", "type none -> application/json")
                 .expect(
                         ".* (HEAD|OPTIONS) /(liveness|readiness|patroni|cluster|history|config"
@@ -93,7 +94,7 @@ final class ExpectedDifferences {
 
     /// What Patroni itself changed with its version 4.
     private void versions() {
-        row("the version of Patroni that is spoken", Against.BELOW_4, With.ANY)
+        row("Patroni version", Against.BELOW_4, With.ANY)
                 .expect(
                         READ + ".*",
                         "- \\.role = \"master\"",
@@ -127,12 +128,12 @@ final class ExpectedDifferences {
                         ".* POST /failover .*\"scheduled_at\".*",
                         "- Scheduled failover is possible only from a specific leader",
                         "\\+ Failover can't be scheduled");
-        row("the version of Patroni that is spoken", Against.BELOW_4, With.PATRONICTL)
+        row("Patroni version", Against.BELOW_4, With.PATRONICTL)
                 .expect(
                         "leading: failover compared --force --candidate node1",
                         "- .* Successfully failed over to \"node1\"",
                         "\\+ .* Successfully switched over to \"node1\"");
-        row("the version of Patroni that is spoken")
+        row("Patroni version")
                 .expect(
                         ".* version compared.*",
                         "- node\\d: Patroni [34]\\..*",
@@ -141,7 +142,7 @@ final class ExpectedDifferences {
 
     private void paths() {
         String unknown = ".* [A-Z]+ /(nonsense|x-primary-y|replica/x)( .*)?";
-        row("unknown REST paths")
+        row("Unknown paths")
                 .expect(
                         unknown,
                         "status (503|200|501) -> 404",
@@ -150,7 +151,7 @@ final class ExpectedDifferences {
                         "\\+ \\.error string",
                         "type text/html;charset=utf-8 -> application/json");
         String verbs = ".* (POST /|PUT /primary|DELETE /config|DELETE /failover)( .*)?";
-        row("verbs that a path does not know")
+        row("Unsupported HTTP methods")
                 .expect(
                         verbs,
                         "status 501 -> 405",
@@ -166,7 +167,7 @@ final class ExpectedDifferences {
 
     private void refusals() {
         String malformed = ".* (PATCH|PUT|POST) /(config|switchover|failover|restart)( .*)?";
-        row("refusals that Patroni leaves to its HTTP library")
+        row("Malformed requests")
                 .expect(
                         malformed,
                         "type text/html;charset=utf-8 -> text/html",
@@ -183,21 +184,21 @@ final class ExpectedDifferences {
                         "- an error page",
                         "\\+ \\.error string")
                 .expect(".* node2 POST /failsafe", "status 411 -> 400");
-        row("dynamic `postgresql.parameters` that the server would not start with")
+        row("Parameters with which the server would not start")
                 .expect(
                         ".* PATCH /config .*\"lots\".*",
                         "status 200 -> 422",
                         "type application/json -> text/html",
                         "- \\..*",
                         "\\+ postgresql\\.parameters\\.work_mem: PostgreSQL would not start .*");
-        row("settings that make a node run a command")
+        row("Protected settings")
                 .expect(
                         ".* PATCH /config .*archive_command.*",
                         "status 200 -> 403",
                         "type application/json -> text/html",
                         "- \\..*",
                         "\\+ postgresql\\.parameters\\.archive_command would run a command .*");
-        row("sentences that say more")
+        row("More detailed messages")
                 .expect(
                         ".* POST /restart .*\"postgres_version\":\"nonsense\".*",
                         "- Invalid PostgreSQL version: nonsense",
@@ -217,7 +218,7 @@ final class ExpectedDifferences {
     }
 
     private void ownCommands() {
-        row("exit code of", Against.ANY, With.TAMADA)
+        row("Exit code of a refused request", Against.ANY, With.TAMADA)
                 .expect(
                         "restarting: restart .*--(pg-version (9\\.5\\.1|nonsense)|scheduled 2001).*",
                         "status 0 -> 1",
@@ -227,7 +228,7 @@ final class ExpectedDifferences {
                         "status 0 -> 1",
                         "- (Switchover|Failover) failed, details: .*",
                         "\\+ Error: (Switchover|Failover) failed, details: .*");
-        row("sentences that say more", Against.ANY, With.TAMADA)
+        row("More detailed messages", Against.ANY, With.TAMADA)
                 .expect(
                         "restarting: restart compared node2 --force --pending",
                         "\\+ No member waits for a restart")
@@ -245,7 +246,7 @@ final class ExpectedDifferences {
         row("`version`", Against.ANY, With.TAMADA)
                 .expect("looking: version.*", "- patronictl version .*", "\\+ tamada .*");
         String lag = "(Lag in MB|(Receive |Replay )?(LSN|Lag))";
-        row("the version of Patroni that is spoken", Against.ANY, With.TAMADA)
+        row("Patroni version", Against.ANY, With.TAMADA)
                 .expect(
                         ".*: .*",
                         "[-+] column " + lag,
@@ -253,7 +254,7 @@ final class ExpectedDifferences {
                         "[-+] \\[]\\." + lag + " = .*",
                         "[-+] Cluster\tMember\t.*\tTL\t.*Lag.*",
                         "[-+] compared\tnode\\d\t.*");
-        row("mistakes on the command line", Against.ANY, With.TAMADA)
+        row("Usage errors", Against.ANY, With.TAMADA)
                 .expect(
                         "(looking|asking|restarting|removing): (nonsense|list --nonsense"
                                 + "|dsn -r nonsense|query|query -f .*|flush .* nonsense .*|reload"
@@ -264,7 +265,7 @@ final class ExpectedDifferences {
                         "status 1 -> 2",
                         "- .*",
                         "\\+ Error: nosuch.yml: found nothing that can be read, .*");
-        row("the version of Patroni that is spoken", Against.BELOW_4, With.TAMADA)
+        row("Patroni version", Against.BELOW_4, With.TAMADA)
                 .expect(
                         "restarting: restart compared node2 --force --pending",
                         "- Failed: restart for member node2, status code=503, .*")

@@ -7,6 +7,10 @@ import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Clusters;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +21,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The same requests and commands to a cluster of Patroni and to two of Tamada, one with
 /// `patronictl` and one with `tamada` as the operator's program, all at the same time.
@@ -60,11 +62,11 @@ class PatroniComparisonTest {
     @Test
     void everyExpectedDifferenceHasARowInTheDocumentation() throws IOException {
         Path file = AgentProgram.launcher().resolveSibling("docs/reference/patroni-differences.md");
-        List<String> rows = Files.readAllLines(file);
+        List<String> lines = Files.readAllLines(file);
         for (Expected expected : ExpectedDifferences.all()) {
-            assertThat(rows)
+            assertThat(lines)
                     .as("%s, for %s", file, expected)
-                    .anyMatch(row -> row.startsWith("| " + expected.row()));
+                    .anyMatch(line -> line.startsWith("**" + expected.row() + ".** "));
         }
     }
 
