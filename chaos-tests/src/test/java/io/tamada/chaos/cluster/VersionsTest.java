@@ -3,20 +3,21 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// The short life of a cluster on every version of PostgreSQL that is installed, or that
-/// `micromamba` can get, with the etcd and the HAProxy of this machine: `./tamada test --versions`.
-/// Each life ends with its line for docs/reference/versions.md. `-Dtamada.versions=17,18` chooses.
+/// Runs a short scenario on every version of PostgreSQL that is installed or that `micromamba` can
+/// install, with this machine's etcd and HAProxy: `./tamada test --versions`. Each run prints its
+/// row for docs/reference/versions.md. `-Dtamada.versions=17,18` selects versions.
 @EnabledIfSystemProperty(named = "tamada.versions", matches = ".+")
 class VersionsTest {
 
@@ -61,7 +62,7 @@ class VersionsTest {
         Sql.execute(port, "CREATE TABLE kept AS SELECT 1 AS a");
         assertThat(Sql.peek(first.postgresPort(), "SELECT sync_state FROM pg_stat_replication"))
                 .isEqualTo("sync");
-        shown.add("synchronous write by way of HAProxy");
+        shown.add("synchronous write through HAProxy");
         if (keepsSlots) {
             Sql.execute(
                     port,
@@ -85,7 +86,7 @@ class VersionsTest {
         second.killHard();
         assertThat(cluster.awaitPrimaryOtherThan(second, BACK)).isSameAs(first);
         Sql.execute(first.postgresPort(), "SET synchronous_commit = local; CHECKPOINT");
-        shown.add("death of the leader");
+        shown.add("failover");
         second.start();
         assertThat(settled(cluster)).isSameAs(first);
         assertThat(second.agent().output()).contains("pg_rewind");
@@ -100,7 +101,7 @@ class VersionsTest {
         shown.add("rewind");
         if (keepsSlots) {
             awaitSlot(cluster, first);
-            shown.add("failover slot kept by both");
+            shown.add("failover slot");
         }
         System.out.printf(
                 "| %s | %s | %s | %s |%n",

@@ -2,6 +2,7 @@ package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.TestBinaries;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -12,15 +13,15 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// The table of figures of one run, and that of docs/internals/fault-injection.md, which has the last run of each row
-/// and variant.
+/// Formats the results of one run, and updates the section of docs/internals/fault-injection.md
+/// that shows the last run of each scenario and variant.
 final class FaultReport {
 
-    static final String SECTION = "## Figures\n\n";
+    static final String SECTION = "## Results\n\n";
 
     private static final String HEAD =
             """
-            | row | variant | last run | repeats | failed | overlap, worst | outage, median and worst | leader changed | lost, worst | after a thaw, worst | new clients, worst |
+            | scenario | variant | last run | repeats | failed | overlap (max) | outage (median, max) | leader changes | lost rows (max) | after thaw (max) | new clients (max wait, max outage) |
             |---|---|---|--:|--:|--:|--:|--:|--:|--:|--:|
             """;
 
@@ -42,7 +43,7 @@ final class FaultReport {
                                         .collect(Collectors.joining()));
     }
 
-    /// The page with new figures for the rows that were run; without results it stays as it is.
+    /// Returns the page with new results for the scenarios that were run. The others keep theirs.
     static String updated(String page, List<RepeatResult> results) {
         int begin = page.indexOf(SECTION) + SECTION.length();
         int end = page.indexOf("\n## ", begin);
@@ -60,9 +61,9 @@ final class FaultReport {
                 text.append(lines.getOrDefault(key(row.name(), variant.name()), ""));
             }
         }
-        text.append('\n');
+        text.append("\n### Scenarios\n\n");
         for (Row row : Rows.all()) {
-            String busy = row.clients() == Row.Clients.BUSY ? " (busy)" : "";
+            String busy = row.clients() == Row.Clients.BUSY ? " (busy clients)" : "";
             text.append("- `%s`%s: %s%n".formatted(row.name(), busy, row.meaning()));
         }
         return page.substring(0, begin) + text + page.substring(end);
@@ -94,7 +95,8 @@ final class FaultReport {
                 .strip();
     }
 
-    /// A line for each row and variant that was run, by its beginning.
+    /// Returns a table row for each scenario and variant that was run, keyed by its first two
+    // cells.
     private static Map<String, String> lines(List<RepeatResult> results) {
         Map<String, List<RepeatResult>> repeats =
                 results.stream()

@@ -2,24 +2,25 @@ package io.tamada.chaos.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class FaultReportTest {
 
     @Test
-    void thePageHasTheRowsThatThereAre() throws IOException {
+    void thePageListsExactlyTheDefinedScenarios() throws IOException {
         String page = Files.readString(Results.PAGE);
         assertThat(FaultReport.updated(page, List.of()))
                 .as(
-                        "docs/internals/fault-injection.md, section Figures; a run with -Dtamada.faults.write=true mends it")
+                        "docs/internals/fault-injection.md, section Results; to update it, run a scenario with -Dtamada.faults.write=true")
                 .isEqualTo(page);
     }
 
     @Test
-    void aRunRenewsItsOwnRowsOnly() throws IOException {
+    void aRunUpdatesOnlyItsOwnRows() throws IOException {
         String page = Files.readString(Results.PAGE);
         String updated = FaultReport.updated(page, List.of(result(7), result(9, "too late")));
         assertThat(updated)

@@ -1,6 +1,7 @@
 package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.AgentProgram;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,13 +9,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The results of one run. The run's report is written anew after each repeat, so that a run of
-/// hours that is broken off has one, too. With `-Dtamada.faults.write=true` the rows that were run
-/// also get their new figures in docs/internals/fault-injection.md.
+/// Collects the results of one run. The report is rewritten after each repeat, so that an aborted
+/// run has a report too. With `-Dtamada.faults.write=true`, the results of the scenarios that were
+/// run are also written to docs/internals/fault-injection.md.
 final class Results {
 
     static final Path REPORT = Path.of("target/faults/report.md").toAbsolutePath();
-    static final Path PAGE = AgentProgram.launcher().resolveSibling("docs/internals/fault-injection.md");
+    static final Path PAGE =
+            AgentProgram.launcher().resolveSibling("docs/internals/fault-injection.md");
 
     private final List<RepeatResult> all = new ArrayList<>();
 

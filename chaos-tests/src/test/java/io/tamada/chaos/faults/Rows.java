@@ -10,14 +10,15 @@ import io.tamada.chaos.faults.Row.Family;
 import io.tamada.chaos.faults.Row.Need;
 import io.tamada.chaos.faults.Row.Preparation;
 import io.tamada.chaos.faults.Row.Variant;
+
 import java.time.Duration;
 import java.util.List;
 
-/// The table of faults.
+/// Defines the fault scenarios. Their descriptions appear in docs/internals/fault-injection.md.
 final class Rows {
 
-    /// The one exception to the rule of the single writer: guard and server were frozen together
-    /// (docs/internals/adr/0007).
+    /// This is the only exception to the single-writer rule. It applies if the guard and the server
+    /// were frozen together (docs/internals/adr/0007).
     private static final Duration AFTER_THAW = Duration.ofMillis(100);
 
     /// Values of `synchronous_mode`, as in YAML.
@@ -46,8 +47,14 @@ final class Rows {
                 etcdMajority(),
                 etcdLeaders(),
                 etcdSlow(),
-                etcdWiped("etcd-wiped-soon", "all of etcd gone, empty at once", 0.1),
-                etcdWiped("etcd-wiped-late", "all of etcd gone, empty after 1.5 ttl", 1.5),
+                etcdWiped(
+                        "etcd-wiped-soon",
+                        "All etcd members are killed and wiped, and restart after 0.1 ttl.",
+                        0.1),
+                etcdWiped(
+                        "etcd-wiped-late",
+                        "All etcd members are killed and wiped, and restart after 1.5 ttl.",
+                        1.5),
                 failsafe(),
                 synchronous("sync-node-kill", SYNCHRONOUS),
                 synchronous("quorum-node-kill", QUORUM),
@@ -67,7 +74,7 @@ final class Rows {
     private static final Expectation EITHER_LEADS = Expectation.of(EITHER);
     private static final Expectation SAME_LEADS = Expectation.of(STAYS);
 
-    /// Long enough for a takeover.
+    /// Suspends the agent for long enough that another member takes over.
     static Row agentStopped() {
         return agentStopped("agent-stop-two", 2, OTHER_LEADS);
     }
@@ -75,7 +82,7 @@ final class Rows {
     private static Row agentStopped(String name, double ttls, Expectation expectation) {
         return Row.fencing(
                 name,
-                "the primary's agent SIGSTOPped for %s ttl, then CONT".formatted(ttls),
+                "The primary's agent is suspended with SIGSTOP for %s ttl.".formatted(ttls),
                 expectation,
                 new Variant("plain", AgentFaults.stop(ttls)),
                 new Variant(
@@ -89,7 +96,7 @@ final class Rows {
     static Row agentKilled() {
         return Row.fencing(
                 "agent-kill",
-                "the primary's agent SIGKILLed, not restarted before somebody else leads",
+                "The primary's agent is killed, and stays down until another member is the leader.",
                 OTHER_LEADS,
                 new Variant("plain", AgentFaults.killed()),
                 new Variant(
@@ -103,7 +110,7 @@ final class Rows {
     private static Row agentRestarted() {
         return Row.fencing(
                 "agent-kill-restart",
-                "the primary's agent SIGKILLed and started again after 0.05 or 0.6 ttl",
+                "The primary's agent is killed, and is restarted after 0.05 or 0.6 ttl.",
                 EITHER_LEADS,
                 new Variant("at-once", AgentFaults.killedAndStarted(0.05)),
                 new Variant("late", AgentFaults.killedAndStarted(0.6)),
@@ -115,7 +122,7 @@ final class Rows {
     static Row postmasterStopped() {
         return Row.fencing(
                 "postmaster-stop",
-                "the primary's postmaster SIGSTOPped for 2 ttl, then CONT",
+                "The primary's postmaster is suspended with SIGSTOP for 2 ttl.",
                 EITHER_LEADS,
                 new Variant("plain", AgentFaults.postmasterStopped(2)));
     }
@@ -123,7 +130,7 @@ final class Rows {
     private static Row backendStopped() {
         return Row.fencing(
                 "backend-stop",
-                "one backend SIGSTOPped for 2 ttl; and a shutdown of the agent meanwhile",
+                "One backend is suspended with SIGSTOP for 2 ttl, or while the agent shuts down.",
                 EITHER_LEADS,
                 new Variant("plain", AgentFaults.backendStopped(2)),
                 new Variant("hand-over", AgentFaults.backendStoppedInStepDown()));
@@ -132,7 +139,7 @@ final class Rows {
     private static Row frozen() {
         return Row.fencing(
                         "node-freeze",
-                        "every process of the primary's node frozen for 2 ttl, then thawed",
+                        "All processes of the primary's node are frozen for 2 ttl, and then thawed.",
                         OTHER_LEADS.allowingAfterThaw(AFTER_THAW),
                         new Variant("plain", AgentFaults.frozen(2)),
                         new Variant(
@@ -144,13 +151,13 @@ final class Rows {
     private static Row cut(String name, Direction direction) {
         String meaning =
                 switch (direction) {
-                    case TO_ETCD -> "packets from the primary's node to etcd lost";
-                    case FROM_ETCD -> "packets from etcd to the primary's node lost";
-                    case BOTH -> "packets between the primary's node and etcd lost both ways";
+                    case TO_ETCD -> "Packets from the primary's node to etcd";
+                    case FROM_ETCD -> "Packets from etcd to the primary's node";
+                    case BOTH -> "All packets between the primary's node and etcd";
                 };
         return Row.fencing(
                         name,
-                        meaning + " for 2.5 ttl",
+                        meaning + " are dropped for 2.5 ttl.",
                         OTHER_LEADS,
                         new Variant("plain", EtcdFaults.cut(direction, 2.5)),
                         new Variant(
@@ -162,17 +169,17 @@ final class Rows {
     private static Row nodeKilled() {
         return Row.other(
                         "node-kill",
-                        "the primary's node killed under load, asynchronous replication",
+                        "The primary's node is killed under load, with asynchronous replication.",
                         OTHER_LEADS,
                         AgentFaults.primaryNodeKilled())
                 .withBusyClients();
     }
 
-    /// No fault, but clients that connect then must not notice more than a moment.
+    /// A switchover is not a fault, but new clients must notice only a short interruption.
     private static Row switchedOver() {
         return Row.other(
                 "switchover",
-                "a planned switchover under load",
+                "A planned switchover is performed under load.",
                 OTHER_LEADS.losingNothing(),
                 AgentFaults.switchedOver());
     }
@@ -180,7 +187,7 @@ final class Rows {
     private static Row etcdMinority() {
         return Row.other(
                         "etcd-minority",
-                        "one of three etcd members killed for 2 ttl",
+                        "One of three etcd members is killed, and stays down for 2 ttl.",
                         SAME_LEADS.losingNothing().withoutFailedWrite(),
                         EtcdFaults.membersKilled(1, 2))
                 .on(Rows::threeEtcds);
@@ -189,7 +196,7 @@ final class Rows {
     private static Row etcdMajority() {
         return Row.other(
                         "etcd-majority",
-                        "two of three etcd members killed for 2 ttl",
+                        "Two of three etcd members are killed, and stay down for 2 ttl.",
                         EITHER_LEADS,
                         EtcdFaults.membersKilled(2, 2))
                 .on(Rows::threeEtcds)
@@ -199,7 +206,7 @@ final class Rows {
     private static Row etcdLeaders() {
         return Row.other(
                         "etcd-leader-kill",
-                        "whoever leads etcd killed every 6 s, four times",
+                        "The current leader of etcd is killed four times, at intervals of 6 s.",
                         SAME_LEADS.losingNothing().withoutFailedWrite(),
                         EtcdFaults.leaderKilledAgainAndAgain())
                 .on(Rows::threeEtcds);
@@ -208,7 +215,7 @@ final class Rows {
     private static Row etcdSlow() {
         return Row.other(
                         "etcd-slow",
-                        "packets between the primary's node and etcd 150 ms late each way for 3 ttl",
+                        "Packets between the primary's node and etcd are delayed by 150 ms each way for 3 ttl.",
                         SAME_LEADS.losingNothing().withoutFailedWrite(),
                         EtcdFaults.slow(Duration.ofMillis(150), 3))
                 .needing(Need.NETWORK_FAULTS);
@@ -221,7 +228,7 @@ final class Rows {
     private static Row failsafe() {
         return Row.other(
                         "failsafe-outage",
-                        "all of etcd down for 3 ttl, failsafe_mode",
+                        "All etcd members are down for 3 ttl, with `failsafe_mode: true`.",
                         SAME_LEADS.losingNothing().withoutFailedWrite(),
                         EtcdFaults.down(3))
                 .on(plan -> plan.withDcs("failsafe_mode", "true"));
@@ -230,8 +237,8 @@ final class Rows {
     private static Row synchronous(String name, String mode) {
         return Row.other(
                         name,
-                        "a random node killed under load, synchronous_mode "
-                                + mode.replace("'", ""),
+                        "A random node is killed under load, with `synchronous_mode: %s`."
+                                .formatted(mode.replace("'", "")),
                         EITHER_LEADS.losingNothing(),
                         AgentFaults.someNodeKilled())
                 .of(Family.SYNCHRONOUS)
@@ -241,8 +248,8 @@ final class Rows {
     private static Row serverKilled(String name, String mode) {
         return Row.other(
                         name,
-                        "the primary's postmaster killed, its agent alive, synchronous_mode "
-                                + mode.replace("'", ""),
+                        "The primary's postmaster is killed, but not its agent, with `synchronous_mode: %s`."
+                                .formatted(mode.replace("'", "")),
                         OTHER_LEADS.losingNothing(),
                         AgentFaults.withPostmasterKilled(
                                 scene -> {
@@ -257,7 +264,7 @@ final class Rows {
     private static Row agentAndServerKilled() {
         return Row.other(
                         "sync-both-kill",
-                        "the primary's agent and postmaster killed, its guard alive, synchronous_mode on, ttl 30",
+                        "The primary's agent and postmaster are killed, but not its guard, with `synchronous_mode: on` and `ttl: 30`.",
                         OTHER_LEADS.losingNothing().withOutageUpTo(Duration.ofSeconds(10)),
                         AgentFaults.withPostmasterKilled(AgentFaults.killed()))
                 .of(Family.SYNCHRONOUS)
@@ -268,7 +275,7 @@ final class Rows {
     private static Row synchronousFrozen() {
         return Row.fencing(
                         "sync-node-freeze",
-                        "like node-freeze, synchronous_mode on: no new commit after the thaw",
+                        "Like `node-freeze`, with `synchronous_mode: on`. The former primary must not acknowledge a new commit after the thaw.",
                         OTHER_LEADS.losingNothing(),
                         new Variant("plain", AgentFaults.frozen(2)))
                 .of(Family.OTHER)
@@ -279,7 +286,7 @@ final class Rows {
     private static Row diskFull() {
         return Row.other(
                         "disk-full",
-                        "not a byte left for the primary's data and WAL",
+                        "The disk with the primary's data and WAL is completely full.",
                         OTHER_LEADS,
                         SmallDisks.full())
                 .prepared(Preparation.SMALL_DISKS)
@@ -289,7 +296,7 @@ final class Rows {
     private static Row diskFullButForWal() {
         return Row.other(
                         "disk-full-data",
-                        "not a byte left for the primary's data; its WAL has segments in reserve",
+                        "The primary's disk is completely full, but the server has spare WAL segments.",
                         OTHER_LEADS,
                         SmallDisks.fullButForWal())
                 .on(plan -> plan.withDcs("tamada", "{storage_timeout: 5}"))
@@ -300,7 +307,7 @@ final class Rows {
     private static Row diskHangs() {
         return Row.other(
                         "disk-hang",
-                        "every write to the primary's disk hangs, its processes with it",
+                        "Every write to the primary's disk hangs, and so do the processes that write.",
                         OTHER_LEADS,
                         SmallDisks.hanging())
                 .on(plan -> plan.withDcs("tamada", "{storage_timeout: 5}"))
@@ -311,7 +318,7 @@ final class Rows {
     private static Row notRewindable() {
         return Row.other(
                         "rewind-impossible",
-                        "the former primary lacks the WAL that pg_rewind needs",
+                        "The former primary lacks the WAL that `pg_rewind` needs.",
                         OTHER_LEADS.losingWhatWasHeldBack(),
                         RejoinFaults.notRewindable())
                 .on(Rows::mayCloneAgain);
@@ -320,7 +327,7 @@ final class Rows {
     private static Row wrongRewindPassword() {
         return Row.other(
                         "rewind-wrong-password",
-                        "the former primary has a wrong password for pg_rewind",
+                        "The former primary has a wrong password for `pg_rewind`.",
                         OTHER_LEADS.losingWhatWasHeldBack(),
                         RejoinFaults.wrongRewindPassword())
                 .on(Rows::mayCloneAgain);
@@ -329,7 +336,7 @@ final class Rows {
     private static Row standbysWalGone() {
         return Row.other(
                         "standby-wal-gone",
-                        "a standby away until its slot's WAL is gone",
+                        "A standby is down until the WAL that its slot retained has been removed.",
                         SAME_LEADS.losingNothing().withoutFailedWrite(),
                         RejoinFaults.standbysWalGone())
                 .on(
@@ -338,7 +345,7 @@ final class Rows {
                                         .withParameter("wal_keep_size", "0"));
     }
 
-    /// The lag is the fault's own making and must not hold the failover up.
+    /// The fault itself causes the lag, which must not prevent the failover.
     private static ClusterPlan mayCloneAgain(ClusterPlan plan) {
         return plan.withDcs("maximum_lag_on_failover", "1073741824")
                 .withLocal("remove_data_directory_on_rewind_failure", "true");
