@@ -1,16 +1,15 @@
 /*
  * tamada-init [--own=DIRECTORY]... PROGRAM [ARGUMENT]...
  *
- * The first process of a container: runs the agent, forwards signals to it, reaps whatever is
- * orphaned, and starts the agent anew when it dies. PostgreSQL and etcd live on meanwhile, and the
- * next agent adopts them; the guard of the instance sees to it that a primary without an agent ends
- * in time.
+ * The first process of a container. It runs the agent, forwards signals to it, reaps orphaned
+ * processes, and restarts the agent when it dies. PostgreSQL and etcd keep running meanwhile, and
+ * the next agent adopts them. The guard fences a primary that has no agent in time.
  *
- * Started by root, it makes the directories named, and $PGDATA, belong to `postgres` and goes on as that user;
- * started by anybody else it leaves them as they are.
+ * If root starts it, it changes the owner of the named directories and of $PGDATA to `postgres`,
+ * and continues as that user. If another user starts it, it leaves the directories unchanged.
  *
- * It ends with the agent's exit code when that ended in order, was told to end, or says by 2 that
- * its configuration cannot be used; every other end of the agent is followed by another start.
+ * It exits with the agent's exit code if the agent exited cleanly, was asked to stop, or reported
+ * an unusable configuration with exit code 2. After any other exit, it starts the agent again.
  */
 #define _GNU_SOURCE
 #include "owner.h"
@@ -39,12 +38,12 @@
 #define EXIT_NOT_FOUND 127
 #define EXIT_SIGNAL 128
 
-/* Between the end of an agent and the next start; doubled while it does not live long. */
+/* The delay before a restart. It doubles while the agent keeps exiting early. */
 #define SHORTEST_PAUSE_MILLIS 100
 #define LONGEST_PAUSE_MILLIS 10000
 #define LONG_LIFE_MILLIS 30000
 
-/* How long what the agent has left may take to end in order. */
+/* How long the remaining processes may take to shut down cleanly. */
 #define FAREWELL_MILLIS 8000
 #define LOOK_AGAIN_MILLIS 50
 
@@ -62,7 +61,7 @@ static int64_t agent_since;
 static int64_t start_at;
 static int64_t pause_millis = SHORTEST_PAUSE_MILLIS;
 static int stopping;
-static int over; /* whether the agent's last end was the last one */
+static int over; /* whether the agent has exited and will not be restarted */
 static int code;
 
 static int64_t millis(void)
@@ -100,7 +99,7 @@ static void write_oom_score(const char *score)
     }
 }
 
-/* As far as the user's rights reach: without this process nobody starts the agent anew. */
+/* Limited by the user's privileges. Without this process, nothing restarts the agent. */
 static void protect(void)
 {
     int file = open("/proc/self/oom_score_adj", O_RDONLY | O_CLOEXEC);
@@ -156,7 +155,7 @@ static void agent_ended(int status)
     if (now - agent_since >= LONG_LIFE_MILLIS) {
         pause_millis = SHORTEST_PAUSE_MILLIS;
     }
-    say("tamada-init: the agent has ended with %s %d; starting it anew in %lld ms\n",
+    say("tamada-init: the agent has exited with %s %d; restarting it in %lld ms\n",
         WIFSIGNALED(status) ? "signal" : "exit code",
         WIFSIGNALED(status) ? WTERMSIG(status) : code, (long long) pause_millis);
     start_at = now + pause_millis;
@@ -239,8 +238,8 @@ static int tell_children(int signal_number)
 }
 
 /*
- * An agent that ended in order has left nothing. One that could not has left servers, which the end
- * of the container would kill: SIGINT is PostgreSQL's fast shutdown, and in order for etcd as well.
+ * After a clean exit of the agent, no process is left. Otherwise servers remain, which the exit of
+ * the container would kill. SIGINT is PostgreSQL's fast shutdown, and also stops etcd cleanly.
  */
 static void farewell(void)
 {
@@ -248,7 +247,7 @@ static void farewell(void)
     if (tell_children(0) == 0) {
         return;
     }
-    say("tamada-init: ending what the agent has left\n");
+    say("tamada-init: stopping the processes that the agent has left running\n");
     tell_children(SIGINT);
     while (tell_children(0) > 0 && millis() < until) {
         wait_for_signal(LOOK_AGAIN_MILLIS);
@@ -262,7 +261,8 @@ static int options(int count, char **arguments, char **directories, int *named)
     int i = 1;
     for (; i < count && strncmp(arguments[i], OPTION_OWN, strlen(OPTION_OWN)) == 0; i++) {
         if (*named == MOST_DIRECTORIES) {
-            fprintf(stderr, "tamada-init: at most %d times %s\n", MOST_DIRECTORIES, OPTION_OWN);
+            fprintf(stderr, "tamada-init: %s may be given at most %d times\n", OPTION_OWN,
+                    MOST_DIRECTORIES);
             exit(EXIT_CONFIGURATION);
         }
         directories[(*named)++] = arguments[i] + strlen(OPTION_OWN);

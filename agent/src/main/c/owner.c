@@ -60,14 +60,14 @@ void owner_become(char *const *directories, int count)
 {
     owner = getpwnam(OWNER);
     if (owner == NULL) {
-        fail(OWNER, "there is no such user, which the PostgreSQL package creates");
+        fail(OWNER, "no such user; install the PostgreSQL package, which creates it");
     }
     for (int i = 0; i < count; i++) {
         own(directories[i]);
     }
     if (initgroups(owner->pw_name, owner->pw_gid) != 0 || setgid(owner->pw_gid) != 0
         || setuid(owner->pw_uid) != 0 || setuid(0) == 0) {
-        fail(OWNER, "could not become this user");
+        fail(OWNER, "cannot switch to this user");
     }
     /* Changing the user closes /proc/self to the new one. */
     prctl(PR_SET_DUMPABLE, 1);

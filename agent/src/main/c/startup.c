@@ -47,7 +47,7 @@ void startup_enter(const char *directory)
         startup_fail(directory);
     }
     if (facts.st_uid != geteuid() || (facts.st_mode & 077) != 0) {
-        fprintf(stderr, "%s has to belong to this user and be closed to all others\n", directory);
+        fprintf(stderr, "%s must be owned by this user and have mode 0700\n", directory);
         exit(1);
     }
 }

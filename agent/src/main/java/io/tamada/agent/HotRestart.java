@@ -9,13 +9,15 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.health.HealthFacts;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Implements both sides of a hot restart, in which the agent restarts while the server keeps
 /// running: how the old agent exits on SIGUSR1, and when the new agent starts its REST API.
@@ -62,13 +64,14 @@ final class HotRestart {
         isLastCycle = false;
         String whyNot =
                 shared.isRestarting()
-                        ? "a restart of the server is under way"
+                        ? "a restart of PostgreSQL is in progress"
                         : AgentRestart.whyNot(last, shared.deadline.current(), shared.clock.now());
         if (whyNot != null) {
-            LOG.warn("this agent does not end for a successor: {}", whyNot);
+            LOG.warn("the hot restart of the agent is refused: {}", whyNot);
             return null;
         }
-        return new Action.Exit(EXIT_CODE, "this agent ends for a successor; PostgreSQL runs on");
+        return new Action.Exit(
+                EXIT_CODE, "the agent is exiting for a hot restart; PostgreSQL keeps running");
     }
 
     boolean hasStandIn() {

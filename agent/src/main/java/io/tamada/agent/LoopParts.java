@@ -2,6 +2,7 @@ package io.tamada.agent;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.agent.run.LogJournal;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -22,9 +23,11 @@ import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.rest.peer.HttpFailsafePeers;
 import io.tamada.rest.peer.HttpPeerProbe;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Assembles the HA loop from the ports through which it observes and acts.
 record LoopParts(
@@ -92,7 +95,7 @@ record LoopParts(
             String json = new ObjectMapper().writeValueAsString(settings.bootstrap().dynamic());
             return Objects.requireNonNull(clusterConfig(json));
         } catch (JsonProcessingException bug) {
-            throw new IllegalStateException("bootstrap.dcs has no JSON form", bug);
+            throw new IllegalStateException("bootstrap.dcs cannot be serialized as JSON", bug);
         }
     }
 

@@ -5,11 +5,13 @@ import io.tamada.agent.run.PostgresBinDirectory;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.rest.peer.AddressProbe;
-import java.nio.file.Path;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.time.Duration;
 
 /// The checks that an agent runs before it starts any component.
 final class StartupCheck {
@@ -27,8 +29,8 @@ final class StartupCheck {
         Path binDirectory = PostgresBinDirectory.directory(configured, System.getenv("PATH"));
         if (binDirectory == null) {
             LOG.error(
-                    "postgresql.bin_dir: found no PostgreSQL programs {}; expected the directory"
-                            + " that has postgres, initdb and pg_basebackup",
+                    "postgresql.bin_dir: found no PostgreSQL binaries {}; expected the"
+                            + " directory that contains postgres, initdb and pg_basebackup",
                     configured == null
                             ? "in PATH or under /usr/lib/postgresql"
                             : "in " + configured);

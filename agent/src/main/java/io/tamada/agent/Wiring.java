@@ -49,14 +49,16 @@ import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.peer.HttpPeerProbe;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Assembles the agent and runs it until it is asked to stop. The methods appear in the order in
 /// which the components start:
@@ -234,7 +236,8 @@ public final class Wiring {
             }
             return unclear;
         } catch (IOException e) {
-            return "cannot keep records of this instance in %s: %s; make that directory for the owner of the data (install -d -o postgres)"
+            return ("cannot use the agent's state directory %s: %s; create that directory for"
+                            + " the owner of the data directory (install -d -o postgres)")
                     .formatted(beside, FileFailure.text(e));
         }
     }
@@ -259,7 +262,7 @@ public final class Wiring {
             LOG.error("etcd3: {}", e.getMessage());
             return BAD_CONFIGURATION;
         } catch (IOException e) {
-            LOG.error("cannot begin: {}", FileFailure.text(e));
+            LOG.error("cannot start the agent: {}", FileFailure.text(e));
             return REFUSED;
         }
     }
@@ -439,7 +442,7 @@ public final class Wiring {
 
     /// Handles SIGTERM. No further component starts, and the HA loop shuts down cleanly.
     private void stop() {
-        LOG.info("asked to stop");
+        LOG.info("shutdown requested");
         stopping = true;
         HaLoop running = loop;
         if (running != null) {

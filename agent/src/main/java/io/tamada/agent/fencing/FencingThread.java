@@ -3,11 +3,13 @@ package io.tamada.agent.fencing;
 import io.tamada.core.fencing.FencingWatch;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.TimeSource;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The fencing thread, which is the second fencing layer. It stops a primary that the HA loop has
 /// not stopped in time, whatever the reason. It depends only on [WriteDeadline], and [FencingWatch]
@@ -82,7 +84,7 @@ public final class FencingThread {
                 failed = false;
             } catch (RuntimeException failure) {
                 if (!failed) {
-                    LOG.error("the deadman has failed; it goes on trying", failure);
+                    LOG.error("the fencing thread has failed; retrying", failure);
                 }
                 failed = true;
             }

@@ -8,11 +8,13 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.WatchdogDevice;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+
+import java.time.Duration;
 
 /// The last fencing layer: the kernel resets the machine if the lease is not renewed in time, as it
 /// does under Patroni with the same settings.
@@ -94,16 +96,20 @@ public final class LinuxWatchdog {
     private @Nullable String count(WriteDeadline.Term term) {
         int wanted = timeoutSeconds(term.timing());
         if (wanted < term.timing().loopWait().toSeconds() || wanted < 1) {
-            return "safety_margin leaves it %d s, less than loop_wait".formatted(wanted);
+            return ("safety_margin leaves a watchdog timeout of %d s, which is less than"
+                            + " loop_wait")
+                    .formatted(wanted);
         }
         if (time.now().plus(Duration.ofSeconds(wanted)).isAtOrAfter(term.mayWriteUntil())) {
             // The renewal is older than the margin. A countdown that is running ends early enough.
-            return timeoutSeconds == UNSET ? "the last renewal was proven too late" : null;
+            return timeoutSeconds == UNSET
+                    ? "the last lease renewal was confirmed too late to arm the watchdog"
+                    : null;
         }
         if (timeoutSeconds != wanted) {
             return begin(wanted);
         }
-        return device.keepAlive() ? null : "it does not take the sign of life";
+        return device.keepAlive() ? null : "the device does not accept the keepalive";
     }
 
     private @Nullable String begin(int wanted) {
@@ -122,10 +128,13 @@ public final class LinuxWatchdog {
         if (actual < 0 || actual > wanted) {
             timeoutSeconds = UNSET;
             disarm();
-            return "its timeout cannot be set to %d s".formatted(wanted);
+            return "the device's timeout cannot be set to %d s".formatted(wanted);
         }
         timeoutSeconds = wanted;
-        LOG.info("watchdog: resets this machine {} s after the last proven renewal", actual);
+        LOG.info(
+                "watchdog: armed; it resets this machine {} s after the last confirmed lease"
+                        + " renewal",
+                actual);
         return null;
     }
 
@@ -145,7 +154,9 @@ public final class LinuxWatchdog {
     }
 
     private static void warn() {
-        LOG.warn("watchdog: this device cannot be stopped; if the agent ends, it resets");
+        LOG.warn(
+                "watchdog: this device cannot be disarmed, so it resets the machine if the"
+                        + " agent exits");
     }
 
     /// Disarms the watchdog when the server cannot accept writes or the operator controls it. If

@@ -10,6 +10,11 @@ import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.PosixKill;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -22,9 +27,6 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Manages the guard, which is the third fencing layer. The guard is a process outside the JVM that
 /// enforces the write deadline regardless of the agent's state.
@@ -223,14 +225,15 @@ public final class Guard implements AutoCloseable {
             } catch (IOException gone) {
                 if (!closed) {
                     desk.absent(String.valueOf(gone.getMessage()), false);
-                    LOG.warn("guard: {}; putting another in its place", gone.getMessage());
+                    LOG.warn("guard: {}; starting a new guard process", gone.getMessage());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 closed = true;
             } catch (RuntimeException bug) {
                 desk.absent(bug.toString(), false);
-                LOG.error("guard: it could not be kept; trying again", bug);
+                LOG.error(
+                        "guard: unexpected error while managing the guard process; retrying", bug);
                 LockSupport.parkNanos(MAX_RETRY_DELAY_NANOS);
             } finally {
                 link = null;
@@ -249,7 +252,7 @@ public final class Guard implements AutoCloseable {
         String failure = binary.start(place.directory(), directory);
         GuardLink started = failure == null ? handshake(directory) : null;
         if (started == null) {
-            String reason = failure == null ? "it does not answer" : failure;
+            String reason = failure == null ? "the guard process is not responding" : failure;
             desk.absent(reason, true);
             if (!reason.equals(lastFailure)) {
                 LOG.error("guard: {}", reason);
@@ -268,7 +271,9 @@ public final class Guard implements AutoCloseable {
             if (response == null) {
                 killHungGuard();
             } else if (response.directoryHash() != GuardFrames.hash(directory)) {
-                LOG.warn("guard: it watches another directory; putting another in its place");
+                LOG.warn(
+                        "guard: the running guard process watches another data directory;"
+                                + " starting a new one");
                 long farewell = candidate.send(GuardCommand.RETIRE, 0, 0);
                 GuardResponse _ = answer(candidate, farewell);
             } else {
@@ -287,7 +292,7 @@ public final class Guard implements AutoCloseable {
     private void welcome(GuardResponse response) {
         desk.present(response, hadOne);
         LOG.info(
-                "guard: it stands, {}{}",
+                "guard: connected to the guard process, which is {}{}",
                 response.state().name().toLowerCase(java.util.Locale.ROOT),
                 response.memoryLocked() ? "" : "; its memory could not be locked (see ulimit -l)");
         hadOne = true;
@@ -309,7 +314,7 @@ public final class Guard implements AutoCloseable {
     private void killHungGuard() throws IOException {
         long pid = place.pid();
         if (GuardDirectory.isGuard(pid)) {
-            LOG.warn("guard: process {} does not answer; ending it", pid);
+            LOG.warn("guard: process {} is not responding; killing it", pid);
             PosixKill.SignalResult _ = PosixKill.signal(pid, PosixKill.SIGKILL);
         }
     }
@@ -319,7 +324,7 @@ public final class Guard implements AutoCloseable {
         while (!closed) {
             if (!directory.equals(dataDirectory.get())) {
                 long _ = to.send(GuardCommand.RETIRE, 0, 0);
-                throw new IOException("the data directory is another now");
+                throw new IOException("the path of the data directory has changed");
             }
             GuardRequest request = desk.open();
             long sent =
@@ -329,7 +334,7 @@ public final class Guard implements AutoCloseable {
             GuardResponse response = answer(to, sent);
             if (response == null) {
                 killHungGuard();
-                throw new IOException("it does not answer");
+                throw new IOException("the guard process is not responding");
             }
             desk.answered(response, request == null ? 0 : request.number());
             if (request != null && !strangers.isEmpty()) {
@@ -363,8 +368,9 @@ public final class Guard implements AutoCloseable {
             at = at.minus(new Monotonic(response.killAtNanos()).until(time.now()));
         }
         LOG.warn(
-                "guard: it has ended the server: no agent renewed the deadline, which passed at {}"
-                        + " (SIGQUIT went first; {} processes needed SIGKILL since this guard began)",
+                "guard: fenced PostgreSQL, because no agent renewed the write deadline, which"
+                        + " passed at {} (SIGQUIT was sent first; {} processes have needed SIGKILL"
+                        + " since this guard started)",
                 at.truncatedTo(ChronoUnit.MILLIS),
                 response.kills());
         onFencing.accept(new FencingEvent(at, Duration.ofNanos(response.latenessNanos())));
@@ -377,7 +383,9 @@ public final class Guard implements AutoCloseable {
             try (SocketChannel stranger = SocketChannel.open(address)) {
                 ByteBuffer farewell = GuardFrames.request(GuardCommand.RETIRE, 0, 0, 0);
                 int _ = stranger.write(farewell);
-                LOG.info("guard: sent one of another version away, {}", address);
+                LOG.info(
+                        "guard: stopped the guard process of another Tamada version at {}",
+                        address);
             } catch (IOException gone) {
                 LOG.debug("no guard listens at {}", address);
             }

@@ -1,5 +1,7 @@
 package io.tamada.agent.guard;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -9,7 +11,6 @@ import java.nio.file.Path;
 import java.security.CodeSource;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// Locates and starts the guard's executable.
 ///
@@ -66,7 +67,7 @@ public record GuardBinary(@Nullable Path file) {
     /// @return null once this or another guard is listening; otherwise the reason for the failure.
     @Nullable String start(Path directory, String dataDirectory) throws InterruptedException {
         if (file == null) {
-            return "this installation has no program " + NAME;
+            return "this installation lacks the executable " + NAME;
         }
         try {
             ProcessBuilder builder =
@@ -78,7 +79,7 @@ public record GuardBinary(@Nullable Path file) {
             process.getOutputStream().close();
             if (!process.waitFor(START_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 process.destroyForcibly();
-                return "it did not start within " + START_TIMEOUT.toSeconds() + " s";
+                return "the guard process did not start within " + START_TIMEOUT.toSeconds() + " s";
             }
             int code = process.exitValue();
             if (code == LISTENS || code == ANOTHER_LISTENS) {
@@ -86,10 +87,10 @@ public record GuardBinary(@Nullable Path file) {
             }
             String reported =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return "it does not start: "
+            return "the guard process cannot start: "
                     + (reported.isBlank() ? "exit code " + code : reported.strip());
         } catch (IOException failure) {
-            return "it does not start: " + failure.getMessage();
+            return "the guard process cannot start: " + failure.getMessage();
         }
     }
 }

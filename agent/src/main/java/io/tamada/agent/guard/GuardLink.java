@@ -2,13 +2,15 @@ package io.tamada.agent.guard;
 
 import io.tamada.agent.guard.GuardFrames.GuardCommand;
 import io.tamada.agent.guard.GuardFrames.GuardResponse;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// One connection to a guard. Only the guard's manager thread may use it, except for [#wake].
 final class GuardLink implements AutoCloseable {
@@ -30,7 +32,7 @@ final class GuardLink implements AutoCloseable {
         sequence++;
         ByteBuffer frame = GuardFrames.request(request, sequence, quitAt, killAt);
         if (channel.write(frame) != GuardFrames.BYTES) {
-            throw new IOException("the guard takes no more requests");
+            throw new IOException("the guard process accepts no more requests");
         }
         return sequence;
     }
@@ -43,7 +45,7 @@ final class GuardLink implements AutoCloseable {
         selector.selectedKeys().clear();
         int count = channel.read(incoming);
         if (count < 0) {
-            throw new IOException("the guard has gone");
+            throw new IOException("the guard process has exited");
         }
         if (incoming.hasRemaining()) {
             return null;
@@ -51,7 +53,8 @@ final class GuardLink implements AutoCloseable {
         GuardResponse response = GuardFrames.response(incoming);
         incoming = GuardFrames.emptyResponse();
         if (response == null) {
-            throw new IOException("what answers is no guard of this version");
+            throw new IOException(
+                    "the process at the guard's socket is not a guard of this version");
         }
         return response;
     }

@@ -7,10 +7,12 @@ import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /// Passes requests from the HA loop's thread to the thread that communicates with the guard, and
 /// passes the guard's responses back. The lock is held only for a few assignments.
@@ -27,7 +29,7 @@ final class GuardMailbox {
     private @Nullable GuardRequest wanted;
     private long confirmed;
     private @Nullable GuardResponse last;
-    private @Nullable String missing = "it is being started";
+    private @Nullable String missing = "the guard process is starting";
     private boolean givenUp;
     private @Nullable Monotonic missingSince;
     private long repairs;
@@ -66,7 +68,9 @@ final class GuardMailbox {
                 return null;
             }
             return missing == null
-                    ? "it did not confirm within " + timeout.toMillis() + " ms"
+                    ? "the guard process did not confirm the request within "
+                            + timeout.toMillis()
+                            + " ms"
                     : missing;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -5,6 +5,7 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.DeadLeaderRelease;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ public final class ReleaseMain {
         } catch (IOException | RuntimeException failure) {
             // The exception's message is not printed, because it may quote the etcd password.
             System.err.println(
-                    "the guard has not released the leader key: "
+                    "the guard could not release the leader lock: "
                             + failure.getClass().getSimpleName());
         }
     }

@@ -5,6 +5,11 @@ import io.tamada.core.loop.GuardRelease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.supervision.SupervisedEnvironment;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +21,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Maintains a shell that runs [ReleaseMain] when both this process and the postmaster have died.
 /// The guard cannot release the leader lock itself: it supports neither gRPC nor TLS, and must
@@ -77,7 +79,9 @@ public final class ReleaseWatch implements AutoCloseable {
             shell = watched == null ? null : start(watched);
         } catch (IOException failure) {
             LOG.warn(
-                    "should agent and server die together, the lease has to run out: {}",
+                    "cannot start the process that releases the leader lock if the agent and"
+                            + " PostgreSQL both die; a failover would then wait for the lease to"
+                            + " expire: {}",
                     FileFailure.text(failure));
         }
     }

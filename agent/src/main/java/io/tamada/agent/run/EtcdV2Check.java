@@ -8,14 +8,16 @@ import io.tamada.platform.http.PeerTls;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.peer.EtcdV2Probe;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Checks for a cluster in etcd's v2 API. A section named `etcd` may come from a Patroni cluster
 /// that uses that API. Through the v3 API, this member would find no cluster and would bootstrap a
@@ -58,16 +60,17 @@ public final class EtcdV2Check {
                     return null;
                 }
                 case PRESENT -> {
-                    return "etcd: a cluster is kept under "
+                    return "etcd: found a cluster under "
                             + key
-                            + " behind etcd's v2 API, where Tamada does not look; have Patroni move"
-                            + " it to v3 first (section etcd3)";
+                            + " in etcd's v2 API, which Tamada does not support; first"
+                            + " migrate the Patroni cluster to the v3 API (section"
+                            + " etcd3)";
                 }
                 case UNREACHABLE -> {
                     if (!told) {
                         LOG.warn(
-                                "waiting for etcd at {}: it has to say whether there is a cluster"
-                                        + " behind its v2 API (section etcd)",
+                                "waiting for etcd at {}: with the section etcd, the agent"
+                                        + " must check for a cluster in etcd's v2 API before it starts",
                                 endpoints);
                     }
                     told = true;

@@ -10,14 +10,16 @@ import io.tamada.core.port.LoopJournal;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.AgentEvent;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Locale;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.function.Consumer;
 
 /// Logs the HA loop's decisions when they change, one line per decision with the rule that made it.
 public final class LogJournal implements LoopJournal {
@@ -60,7 +62,7 @@ public final class LogJournal implements LoopJournal {
         if (news) {
             LOG.atLevel(severity == Severity.WARNING ? Level.WARN : Level.INFO).log(line(decision));
             if (decision.rule() == RuleId.RACE_STORE_DOUBTED) {
-                LOG.info("to have this member lead all the same: {}", overrule);
+                LOG.info("to make this member the leader anyway, run: {}", overrule);
             }
             lastFailure = "";
         }
@@ -87,7 +89,7 @@ public final class LogJournal implements LoopJournal {
         }
         if (!warned && now.isAtOrAfter(lastsSince.plus(LASTING))) {
             warned = true;
-            LOG.warn("for {} s now: {}", LASTING.toSeconds(), line(decision));
+            LOG.warn("still the case after {} s: {}", LASTING.toSeconds(), line(decision));
         }
     }
 
@@ -119,9 +121,9 @@ public final class LogJournal implements LoopJournal {
             LOG.info("lease: {}", times);
         } else {
             LOG.warn(
-                    "lease: {}; configured are {} s, {} s, {} s. Values below 20, 1 and 3 count only"
-                            + " while every member is a Tamada, and ttl must be at least"
-                            + " loop_wait + 2 * retry_timeout",
+                    "lease: using {} instead of the configured {} s, {} s, {} s. Values below"
+                            + " 20, 1 and 3 take effect only while every member runs Tamada, and ttl"
+                            + " must be at least loop_wait + 2 * retry_timeout",
                     times,
                     wanted.ttl().toSeconds(),
                     wanted.loopWait().toSeconds(),
@@ -132,9 +134,12 @@ public final class LogJournal implements LoopJournal {
     @Override
     public void fencing(@Nullable String missing) {
         if (missing == null) {
-            LOG.info("fencing: nothing is missing any more");
+            LOG.info("fencing: all configured fencing layers are available again");
         } else {
-            LOG.warn("fencing: a primary here does without what should fence it: {}", missing);
+            LOG.warn(
+                    "fencing: a primary on this member runs without a configured fencing"
+                            + " layer: {}",
+                    missing);
         }
     }
 
@@ -145,14 +150,14 @@ public final class LogJournal implements LoopJournal {
 
     @Override
     public void raceLost(String reason) {
-        LOG.info("did not win the race: {}", reason);
+        LOG.info("did not win the leader race: {}", reason);
     }
 
     @Override
     public void failed(Action action, String reason) {
         String line = name(action) + ": " + reason;
         if (!line.equals(lastFailure)) {
-            LOG.warn("could not be done: {}", line);
+            LOG.warn("action failed: {}", line);
             events.accept(new AgentEvent.StepFailed(Instant.now(), name(action), reason));
             lastFailure = line;
         }

@@ -3,11 +3,13 @@ package io.tamada.agent.run;
 import io.tamada.core.decision.Action;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.platform.runtime.Waker;
-import java.time.Duration;
-import java.util.function.Supplier;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.function.Supplier;
 
 /// Runs the HA loop on the calling thread until a decision makes the agent exit.
 ///
@@ -39,7 +41,7 @@ public final class LoopThread {
             try {
                 sleep = loop.tick();
             } catch (RuntimeException bug) {
-                LOG.error("a turn of the loop has failed, which is a bug; going on", bug);
+                LOG.error("a cycle of the HA loop has failed, which is a bug; continuing", bug);
                 sleep = DELAY_AFTER_BUG;
             }
             Action.Exit exit = loop.exit() == null ? otherEnd.get() : loop.exit();

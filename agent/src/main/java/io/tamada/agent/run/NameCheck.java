@@ -9,12 +9,14 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.slot.SlotName;
-import java.time.Duration;
-import java.util.List;
-import java.util.function.BooleanSupplier;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Checks on the first successful DCS read whether this member's name can be used. Two agents with
 /// the same name would each treat the other's leader lock as their own, and of two members whose
@@ -93,7 +95,9 @@ public final class NameCheck {
             if (!other.name().equals(self.name())
                     && SlotName.of(other.name()).equals(slot)
                     && (config == null || config.postgres().useSlots())) {
-                return "The members '%s' and '%s' have the same replication slot, '%s', so that only one of them can stream; give one of them another name (key 'name')"
+                return ("The members '%s' and '%s' map to the same replication slot, '%s', so"
+                                + " only one of them can stream; give one of them another name (setting"
+                                + " 'name')")
                         .formatted(self.name(), other.name(), slot);
             }
         }
@@ -102,7 +106,8 @@ public final class NameCheck {
 
     /// The message starts with the same words as Patroni's.
     public static String taken(MemberName name, String apiUrl) {
-        return "Can't start; there is already a node named '%s' running at %s; give this one another name (key 'name')"
+        return ("Can't start; there is already a node named '%s' running at %s; give this"
+                        + " member another name (setting 'name')")
                 .formatted(name, apiUrl);
     }
 }

@@ -5,12 +5,14 @@ import io.tamada.config.SettingsChange;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.platform.log.AgentLog;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /// Reloads the configuration on SIGHUP and applies the settings that can change in a running agent.
 /// A file that contains an error changes nothing.
@@ -42,7 +44,7 @@ public final class Reload {
                         : SettingsReader.read(configFile, System.getenv());
         switch (result) {
             case SettingsResult.Refused(var errors, _) -> {
-                LOG.error("reload: the settings have mistakes and were not taken over");
+                LOG.error("reload: the configuration has errors and was not applied");
                 errors.forEach(error -> LOG.error("{}", error));
             }
             case SettingsResult.Loaded loaded -> {
@@ -58,7 +60,7 @@ public final class Reload {
             try {
                 log.reload(next.log());
             } catch (IOException e) {
-                LOG.error("reload: the log stays as it is: {}", e.getMessage());
+                LOG.error("reload: the log settings were not applied: {}", e.getMessage());
             }
         }
         SettingsChange change = current.reload(next);
@@ -68,7 +70,9 @@ public final class Reload {
         }
         LOG.info("reload: changed {}", change.changed());
         if (!change.needRestart().isEmpty()) {
-            LOG.warn("reload: these wait for a restart of the agent: {}", change.needRestart());
+            LOG.warn(
+                    "reload: these settings take effect after a restart of the agent: {}",
+                    change.needRestart());
         }
         accept.accept(next);
         current = next;

@@ -9,6 +9,11 @@ import io.tamada.core.cluster.RemoteSource;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.rest.control.ConfigCheck;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +21,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Validates a dynamic configuration before it is written. A value that every agent would ignore in
-/// favour of the default is always an error. The `postgres` binary checks the server parameters,
+/// favor of the default is always an error. The `postgres` binary checks the server parameters,
 /// because one bad value would prevent every server from starting again.
 public final class ServerConfigCheck implements ConfigCheck {
 
@@ -118,7 +120,7 @@ public final class ServerConfigCheck implements ConfigCheck {
         refused.forEach(
                 (name, reason) -> {
                     if (reason.contains(UNKNOWN)) {
-                        LOG.warn("{}: this server leaves it out", reason);
+                        LOG.warn("{}: the parameter is ignored on this member", reason);
                     } else if (config.postgres().parameters().containsKey(name)) {
                         errors.add(
                                 "postgresql.parameters."

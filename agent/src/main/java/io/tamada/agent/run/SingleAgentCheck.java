@@ -1,6 +1,11 @@
 package io.tamada.agent.run;
 
 import io.tamada.platform.os.FileFailure;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,9 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Ensures that only one agent runs on a data directory. A second agent whose copied configuration
 /// still names that directory would stop the first agent's primary.
@@ -78,10 +80,10 @@ public final class SingleAgentCheck {
             LOG.warn("{} cannot be locked: {}", file, FileFailure.text(failure));
             return null;
         }
-        return "another agent runs on "
+        return "another agent is already running on "
                 + dataDirectory
                 + " (it holds "
                 + file
-                + "): give each member a postgresql.data_dir of its own";
+                + "): give each member its own postgresql.data_dir";
     }
 }

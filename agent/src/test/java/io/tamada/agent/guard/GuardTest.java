@@ -11,6 +11,11 @@ import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import io.tamada.postgres.server.InstanceProcesses;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -24,9 +29,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The guard's program beside real PostgreSQL.
 @Unprivileged
@@ -415,9 +417,10 @@ class GuardTest {
                                 new io.tamada.platform.os.PosixClock(),
                                 _ -> {})) {
             agent.start();
-            assertThat(agent.arm(new Monotonic(0), new Monotonic(0))).contains("no program");
+            assertThat(agent.arm(new Monotonic(0), new Monotonic(0)))
+                    .contains("lacks the executable");
             assertThat(new FencingStatus(agent.layer(), FencingStatus.Layer.OFF).whyMayNotLead())
-                    .contains("guard is required", "no program");
+                    .contains("guard is required", "lacks the executable");
         }
     }
 }

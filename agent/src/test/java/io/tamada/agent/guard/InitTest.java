@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.PosixKill;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// A container's first process, with scripts in the place of the agent. Under root it becomes the
 /// user `postgres`, as it does in an image.
@@ -131,7 +133,7 @@ class InitTest {
         ProcessHandle living = ProcessHandle.of(server).orElseThrow();
         assertThat(living.isAlive()).isTrue();
         assertThat(living.parent()).as("it is ours now").contains(init().toHandle());
-        assertThat(read("output")).contains("ended with signal 9; starting it anew in 100 ms");
+        assertThat(read("output")).contains("exited with signal 9; restarting it in 100 ms");
 
         init().destroy();
         assertThat(exitCode()).as("the shell dies of SIGTERM").isEqualTo(128 + 15);

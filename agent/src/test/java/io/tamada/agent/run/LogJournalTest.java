@@ -8,6 +8,11 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.AgentEvent;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +20,6 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// How loudly the log tells of what the loop does.
 class LogJournalTest {
@@ -83,16 +85,16 @@ class LogJournalTest {
         assertThat(lines)
                 .filteredOn(line -> line.startsWith("WARN "))
                 .containsExactly(
-                        "WARN for 10 s now: no leader, but we may not lead: it lacks data [E730]");
+                        "WARN still the case after 10 s: no leader, but we may not lead: it lacks data [E730]");
     }
 
     @Test
     void aRaceThatWasLostIsNoWarningAndNoFailureAndStepsAreToldInWords() {
         journal.raceLost("the leader is node3");
-        assertThat(lines).containsExactly("INFO did not win the race: the leader is node3");
+        assertThat(lines).containsExactly("INFO did not win the leader race: the leader is node3");
         assertThat(events).isEmpty();
         journal.failed(new Action.Instance(new PostgresCommand.StartAsPrimary()), "busy");
-        assertThat(lines.getLast()).isEqualTo("WARN could not be done: start as primary: busy");
+        assertThat(lines.getLast()).isEqualTo("WARN action failed: start as primary: busy");
         assertThat(events).singleElement().asString().contains("start as primary");
     }
 
