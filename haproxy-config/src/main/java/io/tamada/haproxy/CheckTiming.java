@@ -2,19 +2,19 @@ package io.tamada.haproxy;
 
 import java.time.Duration;
 
-/// How often health is asked, and how many answers change a verdict.
+/// The interval of the health checks, and how many results change a server's state.
 ///
-/// The worst case from "the old primary answers 503" to "the new one gets connections", with the
-/// figures of [#forFailoverInASecond()]: half a second until the next check, a quarter until the
-/// one that confirms it; the new primary is noticed within a quarter of a second of its
-/// promotion.
+/// With the values of [#forFailoverInASecond()], the worst case from "the old primary responds with
+/// 503" to "the new one gets connections" is half a second until the next check, and a quarter of a
+/// second until the check that confirms it. The new primary is noticed within a quarter of a second
+/// of its promotion.
 ///
-/// @param whileUp between checks of a server that is up and steady (`inter`)
-/// @param whileChanging between checks of a server about to change state (`fastinter`)
-/// @param whileDown between checks of a server that is down (`downinter`)
-/// @param answer how long one answer may take; a stopped agent costs this once a check
-/// @param successes good answers in a row that bring a server up (`rise`)
-/// @param failures bad answers in a row that take it down (`fall`)
+/// @param whileUp the interval for a server that is up and steady (`inter`).
+/// @param whileChanging the interval for a server that is about to change state (`fastinter`).
+/// @param whileDown the interval for a server that is down (`downinter`).
+/// @param answer the timeout of one check; each check of a frozen agent takes this long.
+/// @param successes consecutive successes that mark a server as up (`rise`).
+/// @param failures consecutive failures that mark a server as down (`fall`).
 public record CheckTiming(
         Duration whileUp,
         Duration whileChanging,
@@ -28,10 +28,11 @@ public record CheckTiming(
                 || whileChanging.toMillis() < 1
                 || whileDown.toMillis() < 1
                 || answer.toMillis() < 1) {
-            throw new IllegalArgumentException("check intervals are at least one millisecond");
+            throw new IllegalArgumentException(
+                    "health check intervals must be at least one millisecond");
         }
         if (successes < 1 || failures < 1) {
-            throw new IllegalArgumentException("a verdict takes at least one answer");
+            throw new IllegalArgumentException("rise and fall must be at least 1");
         }
     }
 

@@ -8,12 +8,12 @@ public final class HaproxyConfig {
 
     private static final String RESOLVERS =
             """
-            # Members may come back at other addresses under the same names.
+            # A member may return with the same host name and another address.
             resolvers names
                 parse-resolv-conf
                 hold valid 2s
                 hold obsolete 10s
-                # While name servers are away the last address counts, and health decides.
+                # While DNS is unavailable, the last address stays in use and health checks decide.
                 hold nx 7d
                 hold timeout 7d
                 hold refused 7d
@@ -36,8 +36,8 @@ public final class HaproxyConfig {
 
     private HaproxyConfig() {}
 
-    /// The whole file. Slots beyond those taken are there too, disabled, for members to come;
-    /// there are as many as the settings say, or more where the members need them.
+    /// Renders the whole file. It includes disabled slots for future members. The number of slots
+    /// is the configured one, or more if the members need them.
     public static String render(ProxySettings settings, ProxySlots slots) {
         return global(settings)
                 + defaults(settings.timing())
@@ -64,9 +64,9 @@ public final class HaproxyConfig {
             log stdout format raw local0
             maxconn %d
             stats socket %s mode 660 level admin expose-fd listeners
-            # After a reload the old worker keeps its sessions but checks no health any more, so a
-            # session to a primary that dies then would hang. This ends the worker, and with it the
-            # sessions it still has. Prefer the runtime socket to a reload.
+            # After a reload, the old worker keeps its sessions but runs no health checks, so a
+            # session to a primary that dies then would hang. This setting stops the worker and closes
+            # its remaining sessions. Prefer the runtime socket to a reload.
             hard-stop-after %s
 
         """
@@ -85,15 +85,15 @@ public final class HaproxyConfig {
             mode tcp
             log global
             option dontlognull
-            # One line whenever a member's health changes: the other half of a failover's story.
+            # Log every change of a member's health, to show a failover from the proxy's side.
             option log-health-checks
-            # A client waits four seconds at most for a server to take its connection, and then gets an
-            # error; whoever is up by then is tried, too.
+            # A client waits up to four seconds for a server to accept its connection, and then gets an
+            # error. Servers that come up in the meantime are tried too.
             timeout connect 1s
             retries 3
             option redispatch 1
-            # Database sessions idle for hours in pools and may compute for hours; what ends them is
-            # a health check or, for a peer that is gone, TCP keepalive after about a minute.
+            # Database sessions may be idle or busy for hours. They are closed by a failed health
+            # check or, if the peer is unreachable, by TCP keepalive after about a minute.
             timeout client 24h
             timeout server 24h
             option tcpka
@@ -103,7 +103,7 @@ public final class HaproxyConfig {
             srvtcpka-idle 30s
             srvtcpka-intvl 10s
             srvtcpka-cnt 3
-            # How long one health answer may take. A stopped agent costs this once a check.
+            # The timeout of one health check. Each check of a frozen agent takes this long.
             timeout check %s
 
         """
@@ -133,7 +133,7 @@ public final class HaproxyConfig {
 
     private static String pooled(ProxySettings settings, ProxySlots slots) {
         return """
-            # Every member's pooler points at the leader, so these sessions outlive a change of roles.
+            # Every member's pooler routes to the leader, so these sessions survive a leader change.
             frontend pooled_read_write
                 bind %1$s:%2$d
                 option tcplog
@@ -169,7 +169,7 @@ public final class HaproxyConfig {
         if (!backend.isPooled()) {
             out.append(
                     """
-                # A server that takes a connection and never answers on it: the client gets an error.
+                # If a server accepts a connection but never responds, the client gets an error.
                 tcp-response inspect-delay 4s
                 tcp-response content accept if { res.len gt 0 }
                 tcp-response content reject
@@ -178,7 +178,7 @@ public final class HaproxyConfig {
         out.append(
                 """
                 # Some versions (3.0.11 is one) never wake a client that is still connecting when its
-                # server is marked down, unless a filter looks on. This one does nothing else.
+                # server is marked down, unless a filter is attached. This one does nothing else.
                 filter trace quiet
             """);
         out.append("    option httpchk\n");
@@ -219,9 +219,9 @@ public final class HaproxyConfig {
     private static String serverDefaults(ProxySettings settings) {
         CheckTiming timing = settings.timing();
         return """
-            # Asked every %1$s while up, every %2$s when an answer was unlike the last one, every %3$s
-            # while down. Up after good answers in a row: %4$d; down after bad ones: %5$d. Whoever goes
-            # down loses its sessions at once, so that clients reconnect to where they are served.
+            # Checked every %1$s while up, every %2$s while the state is changing, and every %3$s
+            # while down. Successes in a row to go up: %4$d; failures to go down: %5$d. A server that goes
+            # down loses its sessions at once, so that clients reconnect to a healthy server.
             # A host name that does not resolve disables its server; it never stops HAProxy.
             default-server check inter %1$s fastinter %2$s downinter %3$s rise %4$d fall %5$d
             default-server on-marked-down shutdown-sessions init-addr last,libc,none%6$s
@@ -277,7 +277,7 @@ public final class HaproxyConfig {
                     "    server-template %s %s 127.0.0.1:1 port 1 disabled\n"
                             .formatted(ProxySlots.SERVER_PREFIX, first + "-" + (slot - 1)));
         }
-        return out.isEmpty() ? "" : "    # Free slots, for members to come.\n" + out;
+        return out.isEmpty() ? "" : "    # Free slots for future members.\n" + out;
     }
 
     private static String statistics(ProxySettings.ProxyListen listen) {

@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A running HAProxy, spoken to through its runtime socket (`stats socket … level admin`).
+/// A client for the runtime socket of a running HAProxy (`stats socket … level admin`).
 ///
-/// One connection a command, each with the same deadline; HAProxy closes it after the answer.
+/// Each command uses its own connection and the same timeout. HAProxy closes the connection after
+/// its response.
 public final class HaproxyRuntime {
 
-    /// Far above the state of a thousand servers; a peer that says more is not HAProxy.
+    /// This is far above the state of a thousand servers; a peer that sends more is not HAProxy.
     private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
     /// Makes HAProxy put `[n]: ` before what it says, n as in syslog: 3 is an error.
@@ -35,7 +36,7 @@ public final class HaproxyRuntime {
         this.timeout = timeout;
     }
 
-    /// Brings the proxy in line with the wanted members and reads back whether it is.
+    /// Updates the proxy to the wanted members, and verifies the result.
     ///
     /// @param known the slots of the last [Reconciliation.Done], or empty ones
     public Reconciliation reconcile(ProxySlots known, List<ProxyMember> wanted) {
@@ -52,7 +53,7 @@ public final class HaproxyRuntime {
         };
     }
 
-    /// Sends one command and returns what HAProxy says to it.
+    /// Sends one command and returns HAProxy's response.
     public RuntimeResponse send(String command) {
         try {
             String text = exchange(WITH_SEVERITY + command).strip();
@@ -67,7 +68,7 @@ public final class HaproxyRuntime {
 
     /// The servers of both backends.
     ///
-    /// @throws IOException when HAProxy cannot be asked
+    /// @throws IOException if HAProxy is unreachable
     /// @throws IllegalArgumentException when its answer cannot be read
     public List<ServerState> servers() throws IOException {
         return ServerState.parse(exchange("show servers state"));
@@ -80,11 +81,11 @@ public final class HaproxyRuntime {
             }
         }
         if (!commands.isEmpty()) {
-            // HAProxy reports a refused address like an accepted one, so only a second look tells.
+            // HAProxy reports a refused address like an accepted one, so the state is read again.
             try {
                 var rest = ProxyPlan.between(servers(), after, wanted);
                 if (!(rest instanceof ProxyPlan.Commands(var left, _)) || !left.isEmpty()) {
-                    return new Reconciliation.Failed("HAProxy did not take every change: " + rest);
+                    return new Reconciliation.Failed("HAProxy did not apply every change: " + rest);
                 }
             } catch (IOException | IllegalArgumentException unreadable) {
                 return new Reconciliation.Failed(reason(unreadable));
@@ -124,7 +125,7 @@ public final class HaproxyRuntime {
             answer.write(buffer.array(), 0, buffer.position());
             buffer.clear();
             if (answer.size() > MAX_RESPONSE_BYTES) {
-                throw new IOException("the answer exceeds " + MAX_RESPONSE_BYTES + " bytes");
+                throw new IOException("the response exceeds " + MAX_RESPONSE_BYTES + " bytes");
             }
         }
     }
@@ -132,7 +133,7 @@ public final class HaproxyRuntime {
     private void await(Selector selector, long deadlineNanos) throws IOException {
         long millis = Math.ceilDiv(deadlineNanos - System.nanoTime(), 1_000_000L);
         if (millis <= 0 || (selector.select(millis) == 0 && System.nanoTime() >= deadlineNanos)) {
-            throw new IOException("no answer within " + timeout.toMillis() + " ms");
+            throw new IOException("no response within " + timeout.toMillis() + " ms");
         }
         selector.selectedKeys().clear();
     }

@@ -2,13 +2,13 @@ package io.tamada.haproxy;
 
 import java.util.regex.Pattern;
 
-/// A member as a proxy sees it: where PostgreSQL listens and where its agent answers health
+/// A member as a proxy sees it: where PostgreSQL listens, and where its agent responds to health
 /// checks.
 ///
-/// Both are asked at the same `host`, which is a name or an address without port or brackets.
+/// Both use the same `host`, which is a name or an address without port or brackets.
 ///
-/// @param poolerPort of its read-write pooler, where there is pooling; the next is the read-only
-///     one.
+/// @param poolerPort the port of its read-write pooler, if pooling is on. The read-only pooler has
+///     the next port.
 public record ProxyMember(
         String name, String host, int postgresPort, int restPort, int poolerPort) {
 

@@ -4,28 +4,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// What to tell a running HAProxy so that it serves the wanted members.
+/// The commands that make a running HAProxy serve the wanted members.
 ///
-/// It compares what HAProxy says of itself with what it should say, so a plan that broke off in
-/// the middle is finished by the next one, and a plan for a proxy that is right is empty.
+/// A plan compares HAProxy's reported state with the wanted state. The next plan therefore
+/// completes an interrupted one, and the plan for an up-to-date proxy is empty.
 public sealed interface ProxyPlan {
 
     /// The slots to render the configuration file with, so that a restart finds the same members.
     ProxySlots after();
 
-    /// Commands for the runtime socket, in order. Sessions of members not in them go on.
+    /// Commands for the runtime socket, in order. Sessions of other members continue.
     record Commands(List<String> commands, ProxySlots after) implements ProxyPlan {
         public Commands {
             commands = List.copyOf(commands);
         }
     }
 
-    /// The runtime socket cannot do it: write the file anew and reload.
+    /// The runtime socket cannot make the change, so the file must be rewritten and reloaded.
     record ReloadNeeded(String reason, ProxySlots after) implements ProxyPlan {}
 
     /// @param live every server of both backends
-    /// @param known who was where after the last plan; empty after a start of the caller, and
-    ///     then members are recognised by their addresses
+    /// @param known the slots after the last plan. They are empty after a start of the caller, and
+    ///     members are then recognized by their addresses
     static ProxyPlan between(List<ServerState> live, ProxySlots known, List<ProxyMember> wanted) {
         ProxySlots after = recognised(live, known, wanted).with(wanted);
         var commands = new ArrayList<String>();
@@ -54,7 +54,8 @@ public sealed interface ProxyPlan {
                 } else if (!server.routesTo(member)) {
                     if (!member.hasLiteralAddress()) {
                         return new ReloadNeeded(
-                                "member %s: the runtime socket takes addresses only, and %s is a name"
+                                ("member %s: the runtime socket accepts only IP addresses, and"
+                                                + " %s is a host name")
                                         .formatted(member.name(), member.host()),
                                 after);
                     }
@@ -68,8 +69,8 @@ public sealed interface ProxyPlan {
         return new Commands(commands, after);
     }
 
-    /// Ends the sessions too: nobody would end them later, as a server in maintenance is not
-    /// checked.
+    /// Also closes the sessions. Nothing would close them later, because a server in maintenance is
+    /// not checked.
     private static void vacate(ServerState server, List<String> commands) {
         if (server.admission() != ServerState.AdminState.MAINTENANCE) {
             commands.add("set server " + server.server() + " state maint");
@@ -85,9 +86,9 @@ public sealed interface ProxyPlan {
         admit(server, commands);
     }
 
-    /// A server that leaves maintenance counts as healthy until its first check, and a standby
-    /// would get the writers' connections so long. Hence by way of `drain`, which takes none, and
-    /// `down`.
+    /// A server that leaves maintenance counts as healthy until its first check, so a standby would
+    /// get writers' connections until then. The server therefore passes through `drain`, which
+    /// accepts no connections, and `down`.
     private static void admit(ServerState server, List<String> commands) {
         commands.add("set server " + server.server() + " state drain");
         commands.add("set server " + server.server() + " health down");

@@ -1,23 +1,24 @@
 package io.tamada.haproxy;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Everything of a configuration that is not the members.
+/// The settings of a configuration, apart from the members.
 ///
-/// @param slots servers in each backend; members beyond the first ones fill the free slots
-///     through the runtime socket, without a reload
+/// @param slots the number of servers in each backend. Later members fill the free slots through
+///     the runtime socket, without a reload
 /// @param runtimeSocket path of the Unix socket for changes at run time
-/// @param oldWorkerTimeout how long a worker may outlive a reload; it checks no health in that
-///     time, so a session to a primary that freezes then hangs until the worker is ended
-/// @param maxConnections clients at one time, both ports together
-/// @param lookedUp host names that are looked up again and again, with the name servers of
-///     `/etc/resolv.conf`; all others once, when HAProxy starts
-/// @param pooledPort leads to the read-write poolers, the next one to the read-only ones; zero for
-///     none
+/// @param oldWorkerTimeout how long an old worker may keep running after a reload. It runs no
+///     health checks, so a session to a primary that freezes hangs until the worker is stopped
+/// @param maxConnections the maximum number of concurrent clients on both ports together
+/// @param lookedUp host names that are resolved periodically, with the name servers in
+///     `/etc/resolv.conf`. All others are resolved once, when HAProxy starts
+/// @param pooledPort routes to the read-write poolers, and the next port to the read-only ones;
+///     zero for none
 @RecordBuilder
 public record ProxySettings(
         ProxyListen listen,
@@ -36,7 +37,7 @@ public record ProxySettings(
     /// zero).
     private static final int MAX_SOCKET_PATH_LENGTH = 107;
 
-    /// HAProxy binds a name of its own beside the socket first and then renames it.
+    /// HAProxy first binds a temporary name next to the socket, and then renames it.
     private static final int TEMPORARY_SUFFIX = 10;
 
     private static final int MAX_SLOTS = 1_000;
@@ -46,7 +47,7 @@ public record ProxySettings(
         String socket = runtimeSocket.toString();
         if (socket.length() > MAX_SOCKET_PATH_LENGTH - TEMPORARY_SUFFIX) {
             throw new IllegalArgumentException(
-                    "runtime socket path has %d characters, at most %d fit: %s"
+                    "runtime socket path has %d characters, but the limit is %d: %s"
                             .formatted(
                                     socket.length(),
                                     MAX_SOCKET_PATH_LENGTH - TEMPORARY_SUFFIX,
@@ -54,14 +55,15 @@ public record ProxySettings(
         }
         if (socket.chars().anyMatch(c -> Character.isWhitespace(c) || c == '"' || c == '\'')) {
             throw new IllegalArgumentException(
-                    "runtime socket path has a blank or a quote in it: " + socket);
+                    "runtime socket path must not contain white space or quotes: " + socket);
         }
         if (slots < 1 || slots > MAX_SLOTS) {
             throw new IllegalArgumentException(
                     "slots: %d is not between 1 and %d".formatted(slots, MAX_SLOTS));
         }
         if (oldWorkerTimeout.toSeconds() < 1) {
-            throw new IllegalArgumentException("an old worker lives at least one second");
+            throw new IllegalArgumentException(
+                    "the timeout for an old worker must be at least one second");
         }
         if (pooledPort < 0
                 || pooledPort > 65_534
@@ -72,11 +74,12 @@ public record ProxySettings(
                                         listen.statisticsPort())
                                 .anyMatch(port -> port == pooledPort || port == pooledPort + 1))) {
             throw new IllegalArgumentException(
-                    "pooled port: found %d, expected one that is free, as is the next"
+                    ("pooled port: found %d, expected a valid port such that neither it nor"
+                                    + " the next port is the write, read or statistics port")
                             .formatted(pooledPort));
         }
         if (maxConnections < 1) {
-            throw new IllegalArgumentException("max connections: at least 1");
+            throw new IllegalArgumentException("max connections: expected at least 1");
         }
     }
 
@@ -85,7 +88,8 @@ public record ProxySettings(
 
         public ProxyListen {
             if (address.isEmpty() || address.chars().anyMatch(Character::isWhitespace)) {
-                throw new IllegalArgumentException("listen address '" + address + "' is not one");
+                throw new IllegalArgumentException(
+                        "listen address '" + address + "' is not a valid address");
             }
             if (writePort == readPort
                     || writePort == statisticsPort

@@ -1,17 +1,18 @@
 package io.tamada.haproxy;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/// Which member is in which numbered slot. HAProxy's servers are named by slot (`member1`),
-/// because the name of a server cannot change while it runs, whereas who it is can.
+/// The assignment of members to numbered slots. HAProxy's servers are named by slot (`member1`),
+/// because a server's address can change at run time, but its name cannot.
 ///
-/// @param capacity slots there are, numbered from 1
+/// @param capacity the number of slots, which are numbered from 1
 /// @param taken the members by slot number
 public record ProxySlots(int capacity, SortedMap<Integer, ProxyMember> taken) {
 
@@ -30,8 +31,9 @@ public record ProxySlots(int capacity, SortedMap<Integer, ProxyMember> taken) {
         return new ProxySlots(capacity, new TreeMap<>()).with(members);
     }
 
-    /// The slots for a new list of members: who stays keeps the slot, also when it has moved to
-    /// another address; who is new takes the first free one. Grows where that is not enough.
+    /// Returns the slots for a new list of members. An existing member keeps its slot, even if its
+    /// address has changed. A new member takes the first free slot, and slots are added if
+    /// necessary.
     public ProxySlots with(List<ProxyMember> members) {
         requireDistinct(members);
         var next = new TreeMap<Integer, ProxyMember>();

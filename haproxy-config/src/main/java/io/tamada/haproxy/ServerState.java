@@ -1,9 +1,10 @@
 package io.tamada.haproxy;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// One server of one backend, as a running HAProxy reports it (`show servers state`).
 ///
@@ -18,7 +19,7 @@ public record ServerState(
         int checkPort,
         AdminState admission) {
 
-    /// What the administrator, not health, says of a server.
+    /// The administrative state of a server, which is independent of its health.
     public enum AdminState {
         READY,
         DRAIN,
@@ -46,7 +47,9 @@ public record ServerState(
         List<String> lines = answer.strip().lines().toList();
         if (lines.isEmpty() || !lines.getFirst().strip().equals("1")) {
             throw new IllegalArgumentException(
-                    "servers state of an unknown version: '" + firstLine(lines) + "'");
+                    "the response to show servers state has an unknown format version: '"
+                            + firstLine(lines)
+                            + "'");
         }
         var states = new ArrayList<ServerState>();
         for (String line : lines.subList(1, lines.size())) {
@@ -55,7 +58,8 @@ public record ServerState(
             }
             String[] field = line.strip().split(" ", -1);
             if (field.length <= CHECK_PORT) {
-                throw new IllegalArgumentException("servers state line is too short: " + line);
+                throw new IllegalArgumentException(
+                        "a line in the response to show servers state is too short: " + line);
             }
             ProxyBackend backend = ProxyBackend.labelled(field[BACKEND]);
             int slot = slot(field[NAME]);
@@ -74,7 +78,7 @@ public record ServerState(
         return states;
     }
 
-    /// Whether this server leads to this member, admitted or not.
+    /// Whether this server routes to this member, regardless of its administrative state.
     boolean routesTo(ProxyMember member) {
         boolean sameHost =
                 member.host().equals(hostName)

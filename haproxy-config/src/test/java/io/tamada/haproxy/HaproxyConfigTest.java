@@ -3,6 +3,10 @@ package io.tamada.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,9 +16,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 final class HaproxyConfigTest {
 
@@ -156,7 +157,7 @@ final class HaproxyConfigTest {
                         () ->
                                 ProxySettings.defaults()
                                         .withRuntimeSocket(Path.of("/tmp/" + "x".repeat(100))))
-                .hasMessageContaining("at most 97 fit");
+                .hasMessageContaining("but the limit is 97");
     }
 
     private static RestCheck overTls(@org.jspecify.annotations.Nullable Path caFile) {

@@ -3,6 +3,9 @@ package io.tamada.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.haproxy.FakeMember.Role;
+
+import org.junit.jupiter.api.Test;
+
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -10,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 /// Members come, go and move in a running HAProxy.
 final class HaproxyRuntimeTest {
@@ -148,7 +150,7 @@ final class HaproxyRuntimeTest {
             assertThat(answer)
                     .isEqualTo(
                             new RuntimeResponse.Failed(
-                                    "show info: HAProxy at %s: no answer within 200 ms"
+                                    "show info: HAProxy at %s: no response within 200 ms"
                                             .formatted(socket)));
             assertThat(tookMillis).isBetween(190L, 2_000L);
         } finally {

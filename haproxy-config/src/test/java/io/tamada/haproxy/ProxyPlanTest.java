@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.haproxy.ServerState.AdminState;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 final class ProxyPlanTest {
 
@@ -117,7 +119,8 @@ final class ProxyPlanTest {
         assertThat(plan(live(known), known, ONE, named))
                 .isInstanceOfSatisfying(
                         ProxyPlan.ReloadNeeded.class,
-                        reload -> assertThat(reload.reason()).contains("pg4.example is a name"));
+                        reload ->
+                                assertThat(reload.reason()).contains("pg4.example is a host name"));
     }
 
     @Test
@@ -194,7 +197,8 @@ final class ProxyPlanTest {
                                 1,
                                 AdminState.MAINTENANCE));
         assertThatThrownBy(() -> ServerState.parse("2\nsomething else"))
-                .hasMessage("servers state of an unknown version: '2'");
+                .hasMessage(
+                        "the response to show servers state has an unknown format version: '2'");
     }
 
     private static ProxyPlan plan(List<ServerState> live, ProxySlots known, ProxyMember... wanted) {

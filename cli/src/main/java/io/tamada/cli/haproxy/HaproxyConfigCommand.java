@@ -11,6 +11,16 @@ import io.tamada.haproxy.ProxySlots;
 import io.tamada.haproxy.ReadBalance;
 import io.tamada.haproxy.Reconciliation;
 import io.tamada.haproxy.RestCheck;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -20,30 +30,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/// Prints a configuration for HAProxy, or brings a running one in line with the members. Exit
-/// code 0; 1 when the cluster or the proxy cannot be reached, or a reload is needed; 2 on usage.
+/// Prints a configuration for HAProxy, or updates the members of a running HAProxy. The exit code
+/// is 0 on success, 1 if the cluster or the proxy is unreachable or a reload is needed, and 2 for a
+/// usage error.
 @Command(
         name = "haproxy-config",
-        description =
-                "Prints an HAProxy configuration for a cluster, or changes the members of a running"
-                        + " HAProxy.",
+        description = {
+            "Generate an HAProxy configuration, or update a running HAProxy.",
+            "The configuration is printed on standard output."
+        },
         mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
         footer = {
-            "",
-            "Examples:",
-            "  tamada haproxy-config --from http://10.0.0.1:8008 > haproxy.cfg",
-            "  tamada haproxy-config --member node1=10.0.0.1:5432,8008 \\",
-            "                        --member node2=10.0.0.2:5432,8008",
-            "  tamada haproxy-config --from http://10.0.0.1:8008 --apply",
-            "  tamada haproxy-config --from http://10.0.0.1:8008 --follow"
+            "  tamada haproxy-config --from https://db1:8008 --ca-file ca.pem",
+            "  tamada haproxy-config --member db1=192.0.2.11:5432,8008",
+            "  tamada haproxy-config --from https://db1:8008 --ca-file ca.pem --apply"
         })
 public final class HaproxyConfigCommand implements Callable<Integer> {
 
@@ -67,7 +69,10 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             names = "--member",
             paramLabel = MemberOption.SHAPE,
             converter = MemberOption.class,
-            description = "A member; give it once for each.")
+            description =
+                    "Member to route to, with its PostgreSQL port and its REST API port."
+                            + " Repeat the option for each member. Either --member or --from is"
+                            + " required.")
     private List<ProxyMember> listed = new ArrayList<>();
 
     @Option(
@@ -75,33 +80,36 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             paramLabel = "URL",
             split = ",",
             description =
-                    "Read the members from this member's REST API. If several URLs are given, the"
-                            + " first one that answers is used.")
+                    "Read the members from the REST API at this URL. If several"
+                            + " comma-separated URLs are given, the first one that responds is used."
+                            + " Either --member or --from is required.")
     private List<URI> from = new ArrayList<>();
 
     @Option(
             names = "--bind",
             paramLabel = "ADDRESS",
             defaultValue = "*",
-            description = "Address to listen on (default: ${DEFAULT-VALUE}, all).")
+            description =
+                    "Address on which HAProxy listens. Default: ${DEFAULT-VALUE} (all"
+                            + " addresses).")
     private String bind = "*";
 
     @Option(
             names = "--write-port",
             defaultValue = "5432",
-            description = "Port that leads to the primary (default: ${DEFAULT-VALUE}).")
+            description = "Port that routes to the primary. Default: ${DEFAULT-VALUE}.")
     private int writePort;
 
     @Option(
             names = "--read-port",
             defaultValue = "5433",
-            description = "Port that leads to the standbys (default: ${DEFAULT-VALUE}).")
+            description = "Port that routes to the standbys. Default: ${DEFAULT-VALUE}.")
     private int readPort;
 
     @Option(
             names = "--statistics-port",
             defaultValue = "8404",
-            description = "Port of the statistics page (default: ${DEFAULT-VALUE}).")
+            description = "Port of HAProxy's statistics page. Default: ${DEFAULT-VALUE}.")
     private int statisticsPort;
 
     @Option(
@@ -110,7 +118,9 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = "6432",
             description =
-                    "Also balance over the members' poolers: read-write on this port (default: 6432), read-only on the next.")
+                    "Also route to the members' poolers (PgBouncer): read-write on PORT, and"
+                            + " read-only on PORT+1. PORT is 6432 if it is omitted. Default: no ports"
+                            + " for the poolers.")
     private int pooledPort;
 
     /// The algorithms by HAProxy's own names, as a user of HAProxy would type them.
@@ -140,30 +150,31 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             names = "--slots",
             defaultValue = "8",
             description =
-                    "Servers in each backend; free ones take members later without a reload"
-                            + " (default: ${DEFAULT-VALUE}).")
+                    "Number of server slots in each backend. Free slots allow members to be"
+                            + " added without a reload. Default: ${DEFAULT-VALUE}.")
     private int slots;
 
     @Option(
             names = "--resolve",
             description =
-                    "Look members that are given by name up again and again, with the name servers of"
-                            + " /etc/resolv.conf; otherwise HAProxy does so once, when it starts. Run it"
-                            + " where HAProxy runs: names that only /etc/hosts knows are looked up once.")
+                    "Make HAProxy resolve the members' host names periodically, with the name"
+                            + " servers in /etc/resolv.conf. Run the command on HAProxy's machine;"
+                            + " names that exist only in /etc/hosts are still resolved only once."
+                            + " Default: resolve names once, when HAProxy starts.")
     private boolean resolve;
 
     @Option(
             names = "--runtime-socket",
             paramLabel = "PATH",
             defaultValue = "/run/haproxy/admin.sock",
-            description = "Socket for changes at run time (default: ${DEFAULT-VALUE}).")
+            description = "Path of HAProxy's runtime API socket. Default: ${DEFAULT-VALUE}.")
     private Path runtimeSocket = Path.of("/run/haproxy/admin.sock");
 
     @Option(
             names = "--apply",
             description =
-                    "Print nothing; change the members of the HAProxy behind --runtime-socket,"
-                            + " without a reload.")
+                    "Update the members of the running HAProxy through --runtime-socket,"
+                            + " without a reload, instead of printing a configuration.")
     private boolean apply;
 
     @Option(
@@ -194,39 +205,54 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             names = "--check-method",
             defaultValue = "OPTIONS",
             description =
-                    "How health is asked: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+                    "HTTP method of the health checks: ${COMPLETION-CANDIDATES}. Default:"
+                            + " ${DEFAULT-VALUE}.")
     private RestCheck.CheckMethod method = RestCheck.CheckMethod.OPTIONS;
 
-    @Option(names = "--check-tls", description = "The members' REST API speaks https.")
+    @Option(
+            names = "--check-tls",
+            description =
+                    "Use HTTPS for the health checks. Default: HTTPS if --from reports a member whose"
+                            + " REST API uses it, and HTTP otherwise.")
     private boolean checkTls;
 
     @Option(
             names = "--check-plain",
-            description = "Ask for health without TLS, which nodes of `tamada setup` allow.")
+            description =
+                    "Use plain HTTP for the health checks even if the REST API uses HTTPS."
+                            + " Nodes created by tamada setup allow this.")
     private boolean checkPlain;
 
     @Option(
             names = "--ca-file",
             paramLabel = "PATH",
-            description = "Certificates to trust for https; without it they are not verified.")
+            description =
+                    "CA certificate for verifying the members' REST API over HTTPS. Default:"
+                            + " health checks"
+                            + " do not verify certificates, and --from trusts the CA"
+                            + " certificates of the Java runtime.")
     private @Nullable Path caFile;
 
     @Option(
             names = "--check-user",
             paramLabel = "USER",
-            description = "User name for health checks; the password by --check-password-file.")
+            description =
+                    "User name for the health checks. Requires --check-password-file."
+                            + " Default: no authentication.")
     private @Nullable String checkUser;
 
     @Option(
             names = "--check-password-file",
             paramLabel = "PATH",
-            description = "File that holds the password and nothing else.")
+            description =
+                    "File that contains only the password for the health checks. Requires"
+                            + " --check-user.")
     private @Nullable Path checkPasswordFile;
 
     @Override
     public Integer call() {
         if (listed.isEmpty() == from.isEmpty()) {
-            throw usage("Give the members, either by --member or by --from.");
+            throw usage("Specify the members with either --member or --from.");
         }
         from.forEach(this::requireHttp);
         if (follow) {
@@ -254,7 +280,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             if (members.isEmpty()) {
                 warn(
                         from.stream().map(URI::toString).collect(Collectors.joining(", "))
-                                + ": the cluster has no members to lead to");
+                                + ": the cluster has no members to route to");
                 return CommandLine.ExitCode.SOFTWARE;
             }
         }
@@ -311,13 +337,13 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
                 command()
                         .getOut()
                         .printf(
-                                "HAProxy serves %d members; %d commands sent%n",
+                                "HAProxy has %d members; %d commands sent%n",
                                 served.taken().size(), commandsSent);
                 command().getOut().flush();
                 yield CommandLine.ExitCode.OK;
             }
             case Reconciliation.ReloadNeeded(String reason, _) -> {
-                warn("render the configuration again and reload: " + reason);
+                warn("generate the configuration again and reload HAProxy: " + reason);
                 yield CommandLine.ExitCode.SOFTWARE;
             }
             case Reconciliation.Failed(String reason) -> {
@@ -358,7 +384,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
             return null;
         }
         if (checkUser == null || checkPasswordFile == null) {
-            throw usage("--check-user and --check-password-file go together.");
+            throw usage("--check-user and --check-password-file must be used together.");
         }
         try {
             return new RestCheck.CheckCredentials(

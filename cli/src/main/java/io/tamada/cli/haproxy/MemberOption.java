@@ -1,11 +1,13 @@
 package io.tamada.cli.haproxy;
 
 import io.tamada.haproxy.ProxyMember;
-import java.util.regex.Pattern;
+
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Reads `name=host:port,restport`, an IPv6 host in brackets.
+import java.util.regex.Pattern;
+
+/// Parses `name=host:port,restport`. An IPv6 host must be in brackets.
 final class MemberOption implements ITypeConverter<ProxyMember> {
 
     static final String SHAPE = "NAME=HOST:PORT,RESTPORT";

@@ -2,8 +2,10 @@ package io.tamada.cli.haproxy;
 
 import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.haproxy.ProxyMember;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
 
 /// Converts the members of `GET /cluster` into servers of HAProxy.
 final class ProxyMembers {
@@ -20,7 +22,8 @@ final class ProxyMembers {
         }
         if (!member.restHost().replaceAll("[\\[\\]]", "").equals(member.host())) {
             warnings.accept(
-                    "member %s: its health will be asked at %s, where its PostgreSQL is, not at %s"
+                    ("member %s: HAProxy will send health checks to its PostgreSQL host %s,"
+                                    + " not to its REST API host %s")
                             .formatted(member.name(), member.host(), member.restHost()));
         }
         return new ProxyMember(

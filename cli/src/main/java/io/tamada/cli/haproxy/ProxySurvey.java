@@ -1,12 +1,14 @@
 package io.tamada.cli.haproxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -26,7 +28,8 @@ public final class ProxySurvey {
     /// How long a proxy may need to check a member whose agent has just started.
     private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(3);
 
-    /// The same for a new member, which `tamada-haproxy.service` has to add first.
+    /// How long a proxy may need to check a new member, which `tamada-haproxy.service` has to add
+    /// first.
     private static final Duration NEW_MEMBER_TIMEOUT = Duration.ofSeconds(8);
 
     private static final double POLL_INTERVAL_SECONDS = 0.5;

@@ -2,6 +2,7 @@ package io.tamada.cli.haproxy;
 
 import io.tamada.dcs.DnsRecords;
 import io.tamada.haproxy.ProxyMember;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,19 +14,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+
 import javax.naming.NamingException;
 
-/// How members that are given by name are to be written, so that a running HAProxy can look them
-/// up again. It asks the name servers for a name as it is written; `/etc/hosts` and search domains
-/// it knows only while it starts, and a server whose name the name servers deny for long is taken
-/// out of service, however healthy.
+/// Determines how host names must be written so that a running HAProxy can resolve them again.
+/// HAProxy queries the name servers with the name as written, and uses `/etc/hosts` and search
+/// domains only at startup. If the name servers deny a name for long, HAProxy disables that server
+/// even if it is healthy.
 final class RepeatedLookup {
 
     /// @param members the members, names qualified where only a search domain makes them known
     /// @param hosts those of their hosts that HAProxy can look up again
     record QualifiedNames(List<ProxyMember> members, Set<String> hosts) {}
 
-    /// What this machine knows of names.
+    /// The name resolution of this machine.
     interface NameResolution {
 
         /// Whether the name servers have an address for the name as it is written.
@@ -71,7 +73,7 @@ final class RepeatedLookup {
                 }
             }
         } catch (NamingException unreachable) {
-            // Nobody denies the name, so it stays.
+            // No name server has denied the name, so it is kept.
         }
         return member;
     }
@@ -85,13 +87,14 @@ final class RepeatedLookup {
             return false;
         }
         warnings.accept(
-                "member %s: no name server knows %s, only this machine (/etc/hosts); HAProxy will look"
+                ("member %s: the host name %s is not in DNS, but only in /etc/hosts on this"
+                                        + " machine; HAProxy will")
                                 .formatted(member.name(), member.host())
-                        + " it up once, when it starts");
+                        + " resolve it only once, when it starts");
         return true;
     }
 
-    /// The machine that this runs on, which is to be the one that HAProxy runs on.
+    /// The local machine, which must be the one that HAProxy runs on.
     static final class ThisMachine implements NameResolution {
 
         @Override
@@ -112,7 +115,7 @@ final class RepeatedLookup {
         @Override
         public List<String> searchDomains() {
             try (Stream<String> lines = Files.lines(Path.of("/etc/resolv.conf"))) {
-                // The last such line counts.
+                // The last such line takes effect.
                 return lines.map(String::strip)
                         .filter(line -> line.matches("(search|domain)\\s.*"))
                         .reduce((_, last) -> last)

@@ -3,11 +3,18 @@ package io.tamada.cli.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+
 import io.tamada.haproxy.HaproxyConfig;
 import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.haproxy.ProxySettings;
 import io.tamada.haproxy.ProxySlots;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import picocli.CommandLine;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,9 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 final class HaproxyConfigCommandTest {
 
@@ -87,7 +91,7 @@ final class HaproxyConfigCommandTest {
 
             assertThat(applied.err()).isEmpty();
             assertThat(applied.exitCode()).isZero();
-            assertThat(applied.out()).startsWith("HAProxy serves 2 members");
+            assertThat(applied.out()).startsWith("HAProxy has 2 members");
             assertThat(new HaproxyRuntime(socket, Duration.ofSeconds(5)).servers())
                     .anyMatch(server -> server.port() == 15442 && server.checkPort() == 18009);
         } finally {
@@ -184,7 +188,7 @@ final class HaproxyConfigCommandTest {
 
     @Test
     void aMistakeInTheOptionsIsExitCodeTwoAndSaysWhatWasExpected() {
-        assertThat(run().err()).contains("Give the members, either by --member or by --from.");
+        assertThat(run().err()).contains("Specify the members with either --member or --from.");
         assertThat(run().exitCode()).isEqualTo(2);
 
         Run shape = run("--member", "node1:5432");
@@ -208,7 +212,7 @@ final class HaproxyConfigCommandTest {
 
         assertThat(run("--from", "10.0.0.1").err()).contains("is not a URL such as");
         assertThat(run("--member", "n=10.0.0.1:1,2", "--check-user", "x").err())
-                .contains("go together");
+                .contains("must be used together");
     }
 
     @Test
