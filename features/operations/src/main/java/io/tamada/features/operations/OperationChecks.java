@@ -9,12 +9,14 @@ import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.command.OperationDocument.OperationList;
 import io.tamada.features.operations.command.OperationDocument.StepDocument;
 import io.tamada.features.operations.model.OperationState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// The findings of `tamada doctor` about durable operations.
 final class OperationChecks {
@@ -82,7 +84,7 @@ final class OperationChecks {
                             .formatted(step.node());
         }
         return age.compareTo(TAKEOVER_TIMEOUT.plusSeconds(step.timeoutSeconds())) > 0
-                ? "the agent of %s has not ended the step at its timeout"
+                ? "the agent of %s has not stopped the step at its timeout"
                         .formatted(operation.runner())
                 : null;
     }

@@ -1,6 +1,7 @@
 package io.tamada.features.operations;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,6 +19,9 @@ import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.rest.api.ProblemException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -27,7 +31,6 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the durable operations of the cluster in this agent, and gives the REST API and other
 /// features access to them.
@@ -106,7 +109,7 @@ public final class OperationsFeature implements Feature {
         }
         ClusterView view = new AgentClusterAccess(context).view();
         if (view == null) {
-            throw ProblemException.unavailable("etcd does not answer.");
+            throw ProblemException.unavailable("etcd is not responding.");
         }
         PlanResult.Planned plan =
                 switch (kind.plan(parameters, view)) {

@@ -1,13 +1,16 @@
 package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// One pooler of a member, as its agent reports it.
 ///
@@ -71,7 +74,9 @@ record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus sta
     }
 
     String problem() {
-        return status == null ? "its agent does not answer, or knows no poolers" : status.trouble();
+        return status == null
+                ? "its agent is not responding, or does not support poolers"
+                : status.trouble();
     }
 
     long clients() {

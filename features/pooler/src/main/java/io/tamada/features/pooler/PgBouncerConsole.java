@@ -1,5 +1,7 @@
 package io.tamada.features.pooler;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -13,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// A client for PgBouncer's admin console. It connects through the Unix socket, where the user that
 /// runs PgBouncer needs no password. The JDBC driver cannot log in to the console.
@@ -188,7 +189,7 @@ final class PgBouncerConsole {
         while (buffer.hasRemaining()) {
             int count = channel.read(buffer);
             if (count < 0 || (count == 0 && selector.select(_ -> {}, TIMEOUT_MILLIS) == 0)) {
-                throw new IOException("no answer");
+                throw new IOException("no response");
             }
         }
         return buffer.flip();

@@ -2,6 +2,9 @@ package io.tamada.features.pooler;
 
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.platform.process.ShortCommand;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +14,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The installed PgBouncer binary and the capabilities of its release.
 ///
@@ -36,7 +38,7 @@ public record PgBouncerRelease(Path binary, int number) {
         Matcher version =
                 VERSION.matcher(ShortCommand.run(List.of(binary.toString(), "--version"), ""));
         if (!version.find()) {
-            throw new IOException(binary + " is no PgBouncer");
+            throw new IOException(binary + " is not a PgBouncer executable");
         }
         return new PgBouncerRelease(binary, number(version));
     }

@@ -2,6 +2,7 @@ package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -13,6 +14,11 @@ import io.tamada.features.api.PlannedStopHook.PlannedStop;
 import io.tamada.postgres.pooler.LongTransactions;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.rest.control.JsonBody;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,9 +28,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Pauses the poolers of all members before this member's server is stopped, and reports afterwards
 /// what their clients have noticed.
@@ -179,7 +182,10 @@ final class PlannedPause {
                             .map(member -> member.name().value())
                             .collect(Collectors.joining(", "));
             return summary(waits)
-                    + (drained ? "" : " Queries that outlasted the pause were cut off.")
+                    + (drained
+                            ? ""
+                            : " Queries that were still running after the pause budget were"
+                                    + " aborted.")
                     + (missed.isEmpty()
                             ? ""
                             : " The poolers of " + missed + " could not be paused.");
@@ -191,7 +197,7 @@ final class PlannedPause {
 
         private synchronized String summary(Collection<JsonNode> waits) {
             if (!waits.stream().allMatch(reported -> reported.has("waited_ms"))) {
-                return "Pooled clients still wait for a server.";
+                return "Pooled clients are still waiting for a server.";
             }
             ended(
                     !leads

@@ -6,6 +6,11 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.TargetWatch;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,9 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Keeps one PgBouncer routed to the right server, and paused while that server accepts no clients.
 ///
@@ -192,7 +194,7 @@ final class Pool {
         governor = new PoolGovernor(bouncer, clock, wake);
         watch = watches.apply(next, governor);
         pointedAt = clock.now();
-        LOG.info("the {} pooler points at {}", access.label(), next.member());
+        LOG.info("the {} pooler routes to {}", access.label(), next.member());
     }
 
     synchronized void forget() {
@@ -208,7 +210,7 @@ final class Pool {
 
     private @Nullable String problem() {
         if (watch == null || target == null) {
-            return "it has no server to point at";
+            return "the pooler has no server to route to";
         }
         String problem = watch.problem();
         return problem != null ? target.member() + ": " + problem : null;
@@ -231,7 +233,7 @@ final class Pool {
             notifyAll();
             if (clients > 0) {
                 LOG.info(
-                        "{} clients of the {} pooler go on after {} ms",
+                        "{} clients of the {} pooler have resumed after {} ms",
                         clients,
                         access.label(),
                         waited.time().toMillis());
@@ -273,7 +275,7 @@ final class Pool {
                 runs || target == null
                         ? problem()
                         : Objects.requireNonNullElse(
-                                bouncer.startFailure(), "PgBouncer is being started");
+                                bouncer.startFailure(), "PgBouncer is starting");
         PoolStatus.PoolState state =
                 runs && pausedAt != null
                         ? PoolStatus.PoolState.PAUSED

@@ -2,9 +2,11 @@ package io.tamada.features.pooler;
 
 import io.tamada.features.api.Diagnosis;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Reports the state of each member's poolers, and the limits of their configuration.
 final class PoolerChecks {
@@ -17,7 +19,7 @@ final class PoolerChecks {
             List<MemberPooler> poolers, @Nullable Path dataDirectory, Diagnosis diagnosis) {
         for (MemberPooler pooler : poolers) {
             if (pooler.problem().isEmpty()) {
-                diagnosis.ok(pooler.name(), "takes clients");
+                diagnosis.ok(pooler.name(), "accepts clients");
             } else {
                 diagnosis.fail(pooler.name(), pooler.problem(), logHint(pooler, dataDirectory));
             }

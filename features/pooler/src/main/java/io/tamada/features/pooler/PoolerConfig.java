@@ -6,13 +6,15 @@ import io.tamada.postgres.pooler.ClientRules;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The part of the configuration that both poolers of this node share.
 ///
@@ -143,7 +145,7 @@ record PoolerConfig(
     List<String> warnings(int members, int poolsInUse) {
         List<String> warnings = new ArrayList<>();
         if (settings.mode() == ClusterPoolingSettings.PoolMode.SESSION) {
-            warnings.add("in session mode a switchover or a restart ends every session");
+            warnings.add("in session mode, a switchover or a restart disconnects every client");
         }
         warnings.addAll(release.limitations(settings.mode()));
         long perPool = (long) settings.poolSize() + settings.reserve();

@@ -3,6 +3,7 @@ package io.tamada.features.pooler;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,14 +15,21 @@ final class PoolerMeters {
 
     private static final Map<String, String> HELP =
             Map.of(
-                    "tamada_pooler_up", "1 if the pooler takes clients, 0 otherwise.",
-                    "tamada_pooler_paused", "1 while it lets new transactions wait, 0 otherwise.",
+                    "tamada_pooler_up", "1 if the pooler accepts clients, 0 otherwise.",
+                    "tamada_pooler_paused",
+                            "1 if the pooler is paused, so that new transactions wait, 0"
+                                    + " otherwise.",
                     "pgbouncer_pools_client_active",
-                            "Clients that have a server connection, or need none.",
-                    "pgbouncer_pools_client_waiting", "Clients that wait for a server connection.",
-                    "pgbouncer_pools_server_active", "Server connections in use.",
-                    "pgbouncer_stats_total_query_time", "Microseconds spent in queries.",
-                    "pgbouncer_stats_avg_query_time", "Microseconds of the average query, lately.");
+                            "Number of clients that have a server connection or are idle.",
+                    "pgbouncer_pools_client_waiting",
+                            "Number of clients that are waiting for a server connection.",
+                    "pgbouncer_pools_server_active",
+                            "Number of server connections that are in use by a client.",
+                    "pgbouncer_stats_total_query_time",
+                            "Total time spent in queries, in microseconds.",
+                    "pgbouncer_stats_avg_query_time",
+                            "Average query duration in PgBouncer's last statistics period, in"
+                                    + " microseconds.");
 
     private final Function<PoolerAccess, PoolStatus> poolers;
     private final Map<String, MultiGauge> gauges = new HashMap<>();

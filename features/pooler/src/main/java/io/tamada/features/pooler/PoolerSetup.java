@@ -10,6 +10,11 @@ import io.tamada.postgres.pooler.HbaReader;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.postgres.pooler.PoolerRole;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,9 +24,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Determines the configuration of the poolers and, on the leader, creates their role. It queries
 /// the local server on its own thread, so that the poolers keep working while that server is hung
@@ -31,7 +33,7 @@ final class PoolerSetup {
     private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
     static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
     private static final String WAITING_FOR_SERVER =
-            "the local server has not told its rules for clients yet";
+            "the client authentication rules of the local server have not been read yet";
 
     /// The requests that are made to the local server.
     interface PooledInstance {
@@ -140,7 +142,7 @@ final class PoolerSetup {
                 LOG.info("pooling: {}", problem);
             }
         } catch (RuntimeException bug) {
-            LOG.error("setting the poolers up has failed, which is a bug; going on", bug);
+            LOG.error("the setup of the poolers has failed, which is a bug; continuing", bug);
         }
     }
 
@@ -177,7 +179,8 @@ final class PoolerSetup {
         InstanceSettings.DatabaseRole replication = postgres.roles().replication();
         if (replication.password() == null || replication.password().isEmpty()) {
             throw new IOException(
-                    "postgresql.authentication.replication needs a password, from which that of the pooler is derived");
+                    "postgresql.authentication.replication needs a password, because the"
+                            + " pooler's password is derived from it");
         }
         SortedMap<String, String> tls = new TreeMap<>(replication.options());
         tls.keySet().retainAll(Set.of("sslmode", "sslrootcert"));

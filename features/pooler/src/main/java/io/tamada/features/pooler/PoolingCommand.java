@@ -9,6 +9,13 @@ import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterView;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,17 +25,21 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Turns the poolers on or off, changes their sizes, and shows them.
 @Command(
         name = "pooling",
-        description =
-                "Show the PgBouncers of all members, turn them on or off, or change their sizes.",
-        footer = {"", "Example: tamada pooling on --max-clients 500 -c CONFIG.yml"})
+        description = {
+            "Show or configure connection pooling with PgBouncer.",
+            "Changes apply to all members. Without arguments, the command shows"
+                    + " the state of the poolers."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada pooling",
+            "  tamada pooling on --max-clients 500",
+            "  tamada pooling off"
+        })
 final class PoolingCommand extends ControlCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -42,33 +53,39 @@ final class PoolingCommand extends ControlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "on|off",
-            description = "Without it pooling stays as it is.")
+            description = "Turn pooling on or off. Default: leave it unchanged.")
     private @Nullable PoolingSwitch wanted;
 
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "transaction (at first), session or statement.")
+            description =
+                    "Pool mode: transaction, session or statement. Default: unchanged"
+                            + " (initially transaction).")
     private ClusterPoolingSettings.@Nullable PoolMode mode;
 
     @Option(
             names = "--pool-size",
             paramLabel = "N",
             description =
-                    "Server connections of one pooler for each user and database; 20 at first.")
+                    "Maximum number of server connections of each pooler, for each user and"
+                            + " database. Default: unchanged (initially 20).")
     private @Nullable Integer poolSize;
 
     @Option(
             names = "--max-clients",
             paramLabel = "N",
-            description = "Clients of one pooler; 100 at first.")
+            description =
+                    "Maximum number of client connections of each pooler. Default: unchanged"
+                            + " (initially 100).")
     private @Nullable Integer maxClients;
 
     @Option(
             names = "--reserve",
             paramLabel = "N",
             description =
-                    "Further server connections for clients that have waited a second; 5 at first.")
+                    "Number of additional server connections for clients that have waited for"
+                            + " one second. Default: unchanged (initially 5).")
     private @Nullable Integer reserve;
 
     @Override
@@ -84,7 +101,8 @@ final class PoolingCommand extends ControlCommand {
                         : 0;
         if (clients > 0) {
             confirm(
-                    "%d clients use the poolers, and will be cut off. Go on?".formatted(clients),
+                    "%d clients are using the poolers and will be disconnected. Continue?"
+                            .formatted(clients),
                     "Pooling stays on");
         }
         if (!changes.isEmpty()) {
@@ -175,7 +193,8 @@ final class PoolingCommand extends ControlCommand {
             return;
         }
         print(
-                "Pooling is on, in %s mode: each pooler takes %d clients, and has %d + %d connections for each user and database.\n"
+                ("Pooling is on, in %s mode: each pooler accepts %d clients, and has %d + %d"
+                                + " server connections for each user and database.\n")
                         .formatted(
                                 settings.mode().label(),
                                 settings.maxClients(),

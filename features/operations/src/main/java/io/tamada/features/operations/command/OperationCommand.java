@@ -11,22 +11,29 @@ import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.StoredOperation;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
 /// `tamada operation` and its subcommands.
 @Command(
         name = "operation",
-        description =
-                "List, show, wait for or cancel durable operations, such as a rolling restart.",
+        description = {
+            "List, show, wait for or cancel durable operations.",
+            "A durable operation, such as a rolling restart, is stored in etcd and"
+                    + " continues if an agent fails. Without a subcommand, the operations"
+                    + " are listed."
+        },
         synopsisSubcommandLabel = "[COMMAND]",
         subcommands = {
             OperationCommand.ListOperations.class,
@@ -34,12 +41,8 @@ import picocli.CommandLine.Parameters;
             OperationCommand.WaitForOperation.class,
             OperationCommand.CancelOperation.class
         },
-        footer = {
-            "",
-            "Without a command, the operations are listed.",
-            "",
-            "Example: tamada -c CONFIG.yml operation wait 3f9a1c07"
-        })
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada operation", "  tamada operation wait 3f9a1c07"})
 public final class OperationCommand extends DcsCommand {
 
     @Override
@@ -72,13 +75,15 @@ public final class OperationCommand extends DcsCommand {
 
     @Command(
             name = "list",
-            description = "List the active operations and the most recent finished ones.")
+            description = "List the active operations and the most recent finished ones.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada operation list", "  tamada operation list --format json"})
     static final class ListOperations extends OperationSubcommand {
 
         @Parameters(
                 arity = "0..1",
                 paramLabel = "CLUSTER",
-                description = "The cluster's name. Default: scope in the configuration file.")
+                description = "Name of the cluster. Default: scope in the configuration file.")
         private @Nullable String cluster;
 
         @Mixin private FormatOption output = new FormatOption();
@@ -96,7 +101,9 @@ public final class OperationCommand extends DcsCommand {
                 arity = "1..2",
                 paramLabel = "[CLUSTER] ID",
                 hideParamSyntax = true,
-                description = "The operation's ID, optionally preceded by the cluster's name.")
+                description =
+                        "ID of the operation, optionally preceded by the name of the cluster."
+                                + " Default cluster: scope in the configuration file.")
         private List<String> names = new ArrayList<>();
 
         @Mixin FormatOption output = new FormatOption();
@@ -120,7 +127,11 @@ public final class OperationCommand extends DcsCommand {
         }
     }
 
-    @Command(name = "show", description = "Show an operation and its steps.")
+    @Command(
+            name = "show",
+            description = "Show an operation and its steps.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada operation show 3f9a1c07"})
     static final class ShowOperation extends SingleOperationCommand {
 
         @Override
@@ -134,8 +145,15 @@ public final class OperationCommand extends DcsCommand {
 
     @Command(
             name = "wait",
-            description =
-                    "Show the progress of an operation until it finishes. The exit code is 0 only if it succeeds.")
+            description = {
+                "Show the progress of an operation until it finishes.",
+                "The exit code is 0 only if the operation succeeds."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada operation wait 3f9a1c07",
+                "  tamada operation wait 3f9a1c07 --timeout 10min"
+            })
     static final class WaitForOperation extends SingleOperationCommand {
 
         @Option(
@@ -156,8 +174,15 @@ public final class OperationCommand extends DcsCommand {
 
     @Command(
             name = "cancel",
-            description =
-                    "Cancel an operation and undo its steps, unless it has passed its point of no return.")
+            description = {
+                "Cancel an operation and undo its steps.",
+                "An operation that has passed its point of no return cannot be" + " cancelled."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada operation cancel 3f9a1c07",
+                "  tamada operation cancel 3f9a1c07 --abandon"
+            })
     static final class CancelOperation extends SingleOperationCommand {
 
         @Mixin private NoWaitOption noWait = new NoWaitOption();

@@ -1,6 +1,7 @@
 package io.tamada.features.operations.restart;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.RestartOrder;
 import io.tamada.core.cluster.ClusterConfig;
@@ -13,6 +14,7 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,7 +89,8 @@ public final class RollingRestartPlanner {
         }
         if (cluster.failover() != null && members.contains(cluster.leaderMember())) {
             obstacles.add(
-                    "A switchover is scheduled or in progress. Wait for it, or cancel it with tamada flush CLUSTER switchover.");
+                    "A switchover is scheduled or in progress. Wait for it, or cancel it with"
+                            + " tamada flush switchover.");
         }
         for (Member member : members) {
             // A delayed standby is tagged nofailover, and does not stream at times.

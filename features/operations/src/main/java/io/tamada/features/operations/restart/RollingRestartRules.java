@@ -11,12 +11,14 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepCheck;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Decides what one step of a rolling restart does next. The decision is a pure function of the
 /// stored operation and a survey of the cluster, so any runner can take over at any time.
@@ -409,7 +411,8 @@ final class RollingRestartRules {
 
     private static String notRunning(Member member, @Nullable ServerReport report) {
         return report == null
-                ? "Waiting for the REST API of %s, which does not answer.".formatted(member.name())
+                ? "Waiting for the REST API of %s, which is not responding."
+                        .formatted(member.name())
                 : "Waiting for PostgreSQL on %s (%s).".formatted(member.name(), report.state());
     }
 }

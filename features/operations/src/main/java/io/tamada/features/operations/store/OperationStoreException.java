@@ -8,7 +8,7 @@ public final class OperationStoreException extends Exception {
     private final boolean rejected;
 
     OperationStoreException(String reason, boolean rejected) {
-        super((rejected ? "etcd has refused the request: " : "etcd does not answer: ") + reason);
+        super((rejected ? "etcd has refused the request: " : "etcd is not responding: ") + reason);
         this.rejected = rejected;
     }
 
