@@ -1,14 +1,14 @@
 package io.tamada.chaos.architecture;
 
+import static io.tamada.chaos.architecture.SourceTree.ROOT;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.chaos.cluster.AgentProgram;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,12 +16,10 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
-/// What the pages point to and name is there.
+/// The links, files and types that the manual mentions exist.
 class DocumentationTest {
 
-    private static final Path ROOT = Objects.requireNonNull(AgentProgram.launcher().getParent());
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern TYPE = Pattern.compile("\\b[A-Z][a-z]+([A-Z][a-z]+)+\\b");
     private static final Pattern MENTION = Pattern.compile("(?<!\\w/)docs/[\\w/.-]*\\w");
@@ -29,7 +27,7 @@ class DocumentationTest {
     @Test
     void everyLinkOfAPageLeadsSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
-        for (Path page : files("md")) {
+        for (Path page : SourceTree.files(".*\\.md")) {
             for (String link : found(LINK, Files.readString(page), 1)) {
                 if (!link.contains("://") && !leadsSomewhere(page, link)) {
                     broken.add(ROOT.relativize(page) + ": " + link);
@@ -43,7 +41,8 @@ class DocumentationTest {
     @Test
     void everyPageThatTheSourcesNameIsThere() throws IOException {
         List<String> missing = new ArrayList<>();
-        for (Path source : files("java", "c", "xml", "example", "txt")) {
+        for (Path source :
+                SourceTree.files(".*\\.(java|c|xml|example|txt|yml|yaml|tsx)|scripts/.*|tamada")) {
             for (String page : found(MENTION, Files.readString(source), 0)) {
                 Path folder = Objects.requireNonNull(ROOT.resolve(page).getParent());
                 String name = ROOT.resolve(page).getFileName().toString();
@@ -68,7 +67,9 @@ class DocumentationTest {
     @Test
     void everyFileClassAndPackageOnTheMapOfTheCodeExists() throws IOException {
         List<String> paths =
-                files("java", "c").stream().map(file -> ROOT.relativize(file).toString()).toList();
+                SourceTree.files(".*\\.(java|c)").stream()
+                        .map(file -> ROOT.relativize(file).toString())
+                        .toList();
         List<String> names = new ArrayList<>(found(TYPE, map(), 0));
         names.addAll(
                 found(Pattern.compile("`([A-Z][a-z]\\w*|\\w[\\w-]*/[\\w/.-]+)[`.(]"), map(), 1));
@@ -119,33 +120,5 @@ class DocumentationTest {
 
     private static List<String> found(Pattern pattern, String text, int group) {
         return pattern.matcher(text).results().map((MatchResult r) -> r.group(group)).toList();
-    }
-
-    private static List<Path> files(String... endings) throws IOException {
-        List<Path> found = new ArrayList<>();
-        Files.walkFileTree(
-                ROOT,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult preVisitDirectory(
-                            Path directory, BasicFileAttributes a) {
-                        return directory
-                                        .getFileName()
-                                        .toString()
-                                        .matches("target|node_modules|\\.(build|git)")
-                                ? FileVisitResult.SKIP_SUBTREE
-                                : FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes a) {
-                        if (Stream.of(endings).anyMatch(e -> file.toString().endsWith("." + e))) {
-                            found.add(file);
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        assertThat(found).isNotEmpty();
-        return found;
     }
 }

@@ -1,40 +1,36 @@
 package io.tamada.chaos.architecture;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.tamada.chaos.architecture.SourceTree.ROOT;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
-import io.tamada.chaos.cluster.AgentProgram;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 
 /// A simple name identifies one class, so that a search or a stack trace leads to one place.
 ///
 /// The variants of a sealed type that are nested in it, such as `WriteResult.Refused`, are exempt,
 /// because they are read together with the name of that type.
 class UniqueClassNamesTest {
-
-    private static final Path ROOT = Objects.requireNonNull(AgentProgram.launcher().getParent());
-    private static final Set<String> GENERATED_DIRECTORIES = Set.of("target", "node_modules");
 
     @Test
     void topLevelClassesOfProductAndTestsHaveDistinctNames() throws IOException {
@@ -99,28 +95,6 @@ class UniqueClassNamesTest {
 
     /// @param sourceSets a regular expression for the directory below `src`.
     private static List<Path> sources(String sourceSets) throws IOException {
-        Pattern wanted = Pattern.compile(".*/src/" + sourceSets + "/java/.*/\\w+\\.java");
-        List<Path> sources = new ArrayList<>();
-        Files.walkFileTree(
-                ROOT,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult preVisitDirectory(
-                            Path directory, BasicFileAttributes attributes) {
-                        String name = String.valueOf(ROOT.relativize(directory).getFileName());
-                        return name.startsWith(".") || GENERATED_DIRECTORIES.contains(name)
-                                ? FileVisitResult.SKIP_SUBTREE
-                                : FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                        if (wanted.matcher(ROOT.relativize(file).toString()).matches()) {
-                            sources.add(file);
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        return sources;
+        return SourceTree.files(".*/src/" + sourceSets + "/java/.*/\\w+\\.java");
     }
 }
