@@ -1,6 +1,7 @@
 package io.tamada.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -15,6 +16,9 @@ import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.control.JsonBody;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -23,10 +27,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the REST API of the members.
 public final class MemberApi {
@@ -147,20 +151,20 @@ public final class MemberApi {
     /// Sends the request to one member after another until one responds. A POST request that may
     /// have been carried out is not sent to another member, because it is not idempotent.
     ///
-    /// @param passedOver receives a message for each member that is skipped.
+    /// @param onSkipped receives a message for each member that is skipped.
     public MemberApiResponse sendToAny(
             List<Member> members,
             String method,
             String path,
             String body,
-            Consumer<String> passedOver) {
+            Consumer<String> onSkipped) {
         MemberApiResponse answer = new MemberApiResponse(0, "no member has answered");
         for (Member member : members) {
             answer = send(member, method, path, body);
             if (answer.status() != 0 || (answer.mayBeDone() && method.equals("POST"))) {
                 break;
             }
-            passedOver.accept("%s does not answer: %s".formatted(member.name(), answer.text()));
+            onSkipped.accept("%s does not answer: %s".formatted(member.name(), answer.text()));
         }
         return answer;
     }
@@ -179,7 +183,7 @@ public final class MemberApi {
     private MemberApiResponse send(
             Member member, String method, String path, String body, Duration timeout) {
         if (member.apiUrl().isEmpty()) {
-            return new MemberApiResponse(0, "it has no API");
+            return new MemberApiResponse(0, "the member has not published a REST API address");
         }
         String url = URI.create(member.apiUrl()).resolve(path).toString();
         WebRequest request =
@@ -195,7 +199,8 @@ public final class MemberApi {
             boolean late = sent && WebFailures.isTimeout(failure) && !method.equals("GET");
             return new MemberApiResponse(
                     0,
-                    describe(failure, timeout) + (late ? "; it may be done all the same" : ""),
+                    describe(failure, timeout)
+                            + (late ? "; the request may still have been carried out" : ""),
                     sent);
         }
     }

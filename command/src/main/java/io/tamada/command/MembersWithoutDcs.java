@@ -1,6 +1,7 @@
 package io.tamada.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
@@ -13,11 +14,13 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Describes a cluster while etcd is unavailable. The only sources are then the member list that an
 /// agent has recorded next to its data directory and the responses of those members.
@@ -69,14 +72,13 @@ public final class MembersWithoutDcs {
         return new DcsOptions.CommandException(
                 failure.code,
                 failure.getMessage()
-                        + "\nOn a node, -c with its agent's file asks the members without etcd;"
-                        + " events --file reads its own disk.");
+                        + "\nTo query the members without etcd, run this command on a node, with the agent's configuration file (-c FILE). tamada events --file reads the journal on that node's disk.");
     }
 
     /// Returns the warning that precedes the command's output.
     public static String header(DcsOptions.CommandException failure, DcsOptions store) {
         return MajorityAdvice.appendedTo(failure, store)
-                + "\nWhat follows is from the members that answer, and may be old. No leader is elected while etcd is unavailable.\n\n";
+                + "\nThe following information comes from the reachable members, and may be out of date. No leader is elected while etcd is unavailable.\n\n";
     }
 
     /// Builds a cluster view without the DCS. The leader is a member that reports itself as the
@@ -120,12 +122,12 @@ public final class MembersWithoutDcs {
         return terms.stream().map(TermCauses::withoutUnrelated).toList();
     }
 
-    private static LeaderTerm.Transition transition(JsonNode turn) {
+    private static LeaderTerm.Transition transition(JsonNode json) {
         return new LeaderTerm.Transition(
-                turn.path("at").asText(),
-                turn.path("rule").asText(),
-                turn.path("sentence").asText(),
-                turn.path("because").asText());
+                json.path("at").asText(),
+                json.path("rule").asText(),
+                json.path("sentence").asText(),
+                json.path("because").asText());
     }
 
     private static @Nullable LeaderKey leader(Map<String, JsonNode> reported) {

@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
+
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates a member that runs Patroni. Patroni does not report whether it is eligible to become
@@ -11,21 +12,20 @@ import org.jspecify.annotations.Nullable;
 public final class PatroniMember {
 
     /// The text that is shown in place of such a member's decision.
-    public static final String NOT_REPORTED =
-            "does not tell what it decides: its agent is a Patroni";
+    public static final String NOT_REPORTED = "runs Patroni, which does not report its decisions";
 
     private PatroniMember() {}
 
     /// Returns why the member is not eligible as the next leader, or null if no reason is known.
     public static @Nullable String whyNot(ClusterView view, Member member) {
         if (member.state() != MemberState.RUNNING) {
-            return "its server does not run";
+            return "PostgreSQL is not running";
         }
         if (member.tags().neverLeads()) {
-            return "its tags say that it never leads";
+            return "its tags exclude it from failover";
         }
         if (view.leader() != null && !member.reportsStreaming()) {
-            return "it does not stream";
+            return "it is not streaming";
         }
         return view.config() == null
                 ? null

@@ -2,6 +2,7 @@ package io.tamada.command;
 
 import static io.tamada.command.ClusterViews.member;
 import static io.tamada.command.ClusterViews.view;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
@@ -15,10 +16,12 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.dcs.codec.MemberCodec;
 import io.tamada.dcs.kv.Bytes;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 
 class MemberRowsTest {
 
@@ -193,7 +196,7 @@ class MemberRowsTest {
                         new ClusterStatus(Lsn.ZERO, new TreeMap<>(), List.of("a", "e_1")),
                         member("a", MemberRole.PRIMARY));
         assertThat(rows(OutputFormat.PRETTY, view))
-                .endsWith("+\n Gone: e_1, the leader keeps its slot\n");
+                .endsWith("+\n Missing member: e_1, the leader retains its replication slot\n");
         assertThat(rows(OutputFormat.JSON, view)).doesNotContain("e_1");
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -25,6 +26,12 @@ import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.node.NodeVolume;
 import io.tamada.rest.status.FeatureReport;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -35,17 +42,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
-/// Looks at everything that can be looked at from here. Exit code 1 when anything fails.
+/// Runs all checks that are possible from this machine. The exit code is 1 if any check fails.
 @Command(
         name = "doctor",
-        description =
-                "Look for what is wrong or may go wrong: etcd, members, clocks, disks, slots, roles,"
-                        + " certificates, configuration. Each line says what to do.",
-        footer = {"", "Example: tamada -c /etc/patroni/config.yml doctor"})
+        description = {
+            "Check the cluster for problems and recommend fixes.",
+            "The checks cover etcd, the members, clocks, disks, replication slots, roles, certificates and the configuration. Each line starts with OK, WARN or FAIL. The exit code is 1 if any check fails."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada doctor", "  tamada doctor --haproxy-socket /run/haproxy/admin.sock"})
 public final class DoctorCommand extends DcsCommand {
 
     private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(5);
@@ -53,7 +59,8 @@ public final class DoctorCommand extends DcsCommand {
     @Option(
             names = {"--haproxy-socket"},
             paramLabel = "PATH",
-            description = "The runtime socket of a HAProxy: does it send writes to the leader?")
+            description =
+                    "Runtime socket of HAProxy, for checking that it routes writes to the leader. Default: skip this check.")
     private @Nullable Path proxy;
 
     @Override
@@ -72,8 +79,8 @@ public final class DoctorCommand extends DcsCommand {
                     DistributionServers.inTheWay(DistributionServers.USUAL, loaded.postgresql())) {
                 diagnosis.warn(
                         "second server",
-                        "the unit postgresql starts one on the same port or data at boot",
-                        "echo manual >" + start);
+                        "at boot, the systemd unit postgresql starts another server with the same port or data directory",
+                        "disable it with: echo manual >" + start);
             }
         }
         EtcdVotes votes = EtcdVotes.read(settings);
@@ -106,17 +113,17 @@ public final class DoctorCommand extends DcsCommand {
             ProxyChecks.coverage(diagnosis, settings, view);
             proxy(diagnosis, server);
         } else {
-            alone(store, scope, diagnosis);
+            withoutEtcd(store, diagnosis);
         }
         int failed = diagnosis.count(Diagnosis.Grade.FAIL);
         print(diagnosis.text());
         if (failed > 0) {
             throw DcsOptions.CommandException.bare(
-                    1, "%d of %d lines say FAIL".formatted(failed, diagnosis.findings().size()));
+                    1, "%d of %d checks failed".formatted(failed, diagnosis.findings().size()));
         }
     }
 
-    /// What a member shows to those who connect, whatever lies in its files by now.
+    /// Checks the certificates that a member presents, which may differ from those in its files.
     private static void served(NodeChecks node, Member member) {
         HostPort api = HostPort.ofUrl(member.apiUrl(), 443);
         if (api != null && member.apiUrl().startsWith("https://")) {
@@ -137,10 +144,10 @@ public final class DoctorCommand extends DcsCommand {
                         about,
                         chain,
                         Instant.now(),
-                        "renew its file there; tamada reload has the member read it again");
+                        "renew the certificate file on that member, and run tamada reload");
             }
-        } catch (IOException silent) {
-            // A member that does not answer is told of as such.
+        } catch (IOException _) {
+            // Another check reports an unreachable member.
         }
     }
 
@@ -154,7 +161,7 @@ public final class DoctorCommand extends DcsCommand {
                     String.valueOf(failure.getMessage()),
                     managedEtcd
                             ? MajorityAdvice.HINT
-                            : "a majority of its members must run and reach each other");
+                            : "make sure that a majority of the etcd members are running and can reach each other");
             return null;
         }
     }
@@ -171,7 +178,7 @@ public final class DoctorCommand extends DcsCommand {
         for (Member member : view.members()) {
             reported.put(member.name().value(), query(api, member));
         }
-        MemberChecks checks = new MemberChecks(scope, diagnosis, change);
+        MemberChecks checks = new MemberChecks(diagnosis, change);
         checks.times(view);
         checks.leader(view, reported);
         checks.absent(view, LeaderHistory.read(settings, scope), Instant.now());
@@ -180,7 +187,7 @@ public final class DoctorCommand extends DcsCommand {
         features(api, view.members(), reported, diagnosis);
     }
 
-    /// A member that has not answered before is not asked again.
+    /// A member that did not respond earlier is not queried again.
     private static void features(
             MemberApi api,
             List<Member> members,
@@ -195,8 +202,8 @@ public final class DoctorCommand extends DcsCommand {
         }
     }
 
-    /// Without etcd the members that this node knows can be asked all the same.
-    private static void alone(DcsOptions store, String scope, Diagnosis diagnosis)
+    /// Checks the members that this node knows, when etcd is unavailable.
+    private static void withoutEtcd(DcsOptions store, Diagnosis diagnosis)
             throws DcsOptions.CommandException {
         List<Member> members = MembersWithoutDcs.of(store);
         if (members == null) {
@@ -213,7 +220,7 @@ public final class DoctorCommand extends DcsCommand {
             }
         }
         ClusterView view = MembersWithoutDcs.view(members, whys);
-        MemberChecks checks = new MemberChecks(scope, diagnosis);
+        MemberChecks checks = new MemberChecks(diagnosis);
         reported.forEach((name, answer) -> checks.member(view, name, answer));
         new StartChecks(diagnosis).run(api, view.members(), reported);
         features(api, members, reported, diagnosis);
@@ -231,7 +238,7 @@ public final class DoctorCommand extends DcsCommand {
         return new MemberChecks.MemberReport(
                 document,
                 why.isSuccess() ? why.json() : null,
-                document == null ? "it answers " + status.status() + " and no JSON" : "",
+                document == null ? "the response (HTTP " + status.status() + ") is not JSON" : "",
                 middle);
     }
 
@@ -244,17 +251,20 @@ public final class DoctorCommand extends DcsCommand {
                     ProxyChecks.statistics(
                             diagnosis, text, leader == null ? null : resolved(leader));
             case RuntimeResponse.Failed(String reason) ->
-                    diagnosis.fail("HAProxy", reason, "does it run, with a stats socket there?");
+                    diagnosis.fail(
+                            "HAProxy",
+                            reason,
+                            "check that HAProxy is running and has a stats socket at this path");
         }
     }
 
-    /// HAProxy shows addresses, members may be known by names.
+    /// HAProxy reports IP addresses, but a member may publish a host name.
     private static String resolved(HostPort leader) {
         String host = leader.host();
         try {
             host = InetAddress.getByName(host).getHostAddress();
         } catch (UnknownHostException _) {
-            // Then the name itself is what can be compared.
+            // The name is compared as it is.
         }
         return host + ":" + leader.port();
     }

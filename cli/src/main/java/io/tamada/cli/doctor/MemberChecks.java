@@ -1,6 +1,7 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.PatroniMember;
 import io.tamada.config.UnknownKeys;
@@ -13,15 +14,17 @@ import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/// What is wrong with a cluster by what the store and its members say.
+/// Checks a cluster, based on the keys in etcd and the responses of its members.
 final class MemberChecks {
 
     private static final Duration CLOCK_WARN = Duration.ofSeconds(1);
@@ -31,30 +34,28 @@ final class MemberChecks {
     private static final int FREE_SPACE_WARN_PERCENT = 15;
     private static final int FREE_SPACE_FAIL_PERCENT = 5;
 
-    /// What a member answered.
+    /// The responses of one member.
     ///
-    /// @param status `/patroni`; null when it does not answer.
-    /// @param why `/why`; null when it does not answer that, as no Patroni does.
-    /// @param unreachableReason why it does not answer; empty when it does.
-    /// @param askedAt the middle of the time that `/why` took, by the clock here.
+    /// @param status the response to `/patroni`, or null if there is none.
+    /// @param why the response to `/why`, or null if there is none, as with Patroni.
+    /// @param unreachableReason why the member did not respond, or empty if it did.
+    /// @param askedAt the midpoint of the request for `/why`, by this machine's clock.
     record MemberReport(
             @Nullable JsonNode status,
             @Nullable JsonNode why,
             String unreachableReason,
             Instant askedAt) {}
 
-    private final String scope;
     private final Diagnosis diagnosis;
     private final @Nullable LeaderChange change;
 
-    MemberChecks(String scope, Diagnosis diagnosis) {
-        this(scope, diagnosis, null);
+    MemberChecks(Diagnosis diagnosis) {
+        this(diagnosis, null);
     }
 
     /// @param change the failover or switchover in progress, or null.
-    MemberChecks(String scope, Diagnosis diagnosis, @Nullable LeaderChange change) {
+    MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         this.change = change;
-        this.scope = scope;
         this.diagnosis = diagnosis;
     }
 
@@ -63,8 +64,8 @@ final class MemberChecks {
         if (config == null) {
             diagnosis.fail(
                     "dynamic configuration",
-                    "there is none in etcd",
-                    "let an agent create the cluster, or write it by edit-config");
+                    "is missing from etcd",
+                    "start an agent, which creates it; then change it with tamada edit-config");
             return;
         }
         List<String> wrong = new ArrayList<>(SettingsAsWritten.of(config.json()).errors());
@@ -74,7 +75,7 @@ final class MemberChecks {
                         diagnosis.warn(
                                 "dynamic configuration",
                                 error,
-                                "it is not used as it is written: edit-config"));
+                                "the setting does not take effect as written; correct it with tamada edit-config"));
         LeaseTiming timing =
                 config.timing(
                         view.members().stream().allMatch(Member::isTamada)
@@ -95,31 +96,37 @@ final class MemberChecks {
         } else {
             diagnosis.warn(
                     "times",
-                    "%s are configured, %d, %d and %d are in force"
+                    "%s are configured, but the effective values are %d, %d and %d"
                             .formatted(
                                     wanted,
                                     timing.ttl().toSeconds(),
                                     timing.loopWait().toSeconds(),
                                     timing.retryTimeout().toSeconds()),
                     "ttl must be at least loop_wait + 2 * retry_timeout, and values below 20, 1"
-                            + " and 3 need every member to be a Tamada: edit-config -s ttl=…");
+                            + " and 3 require that every member runs Tamada; change them with tamada edit-config");
         }
         if (config.pause()) {
-            diagnosis.warn("pause", "nothing fails over by itself", "tamada resume ends it");
+            diagnosis.warn(
+                    "pause",
+                    "the cluster is paused, so automatic failover is disabled",
+                    "run tamada resume to end the pause");
         }
     }
 
     private void vacant(ClusterView view) {
         String only = onlyOneThatMayLead(view);
         if (only == null) {
-            diagnosis.fail("leader", "nobody leads", "tamada why says what speaks against each");
+            diagnosis.fail(
+                    "leader",
+                    "the cluster has no leader",
+                    "run tamada why to see why each member is not eligible");
             return;
         }
         diagnosis.fail(
                 "leader",
-                "nobody leads, and only %s is known to have every acknowledged commit"
+                "the cluster has no leader, and only %s is known to have every acknowledged commit"
                         .formatted(only),
-                "bring it back, or give up what another one lacks: tamada failover --candidate NAME");
+                "start that member, or accept the loss of the commits that another member lacks: tamada failover --candidate NAME");
     }
 
     private static @Nullable String onlyOneThatMayLead(ClusterView view) {
@@ -157,16 +164,16 @@ final class MemberChecks {
                 agreed = false;
                 diagnosis.fail(
                         "leader",
-                        "%s takes %s for the leader, etcd says %s"
+                        "%s reports %s as the leader, but the leader in etcd is %s"
                                 .formatted(
                                         member.getKey(),
-                                        other.isEmpty() ? "nobody" : other,
+                                        other.isEmpty() ? "no member" : other,
                                         leader),
-                        "look at its log: it may be cut off from etcd");
+                        "read the log of that member, which may be unable to reach etcd");
             }
         }
         if (agreed) {
-            diagnosis.ok("leader", leader + ", all who answer agree");
+            diagnosis.ok("leader", leader + ", and all reachable members agree");
         }
         boolean anyNext =
                 reported.entrySet().stream()
@@ -178,8 +185,8 @@ final class MemberChecks {
         if (!anyNext) {
             diagnosis.warn(
                     "successor",
-                    "nobody is known to be able to take over",
-                    "tamada why says what speaks against each member");
+                    "no standby is known to be eligible for failover",
+                    "run tamada why to see why each member is not eligible");
         }
     }
 
@@ -194,7 +201,7 @@ final class MemberChecks {
                 && PatroniMember.whyNot(view, member) == null;
     }
 
-    /// @param terms who has led, the newest last.
+    /// @param terms the recorded leader terms, the newest last.
     void absent(ClusterView view, List<LeaderTerm> terms, Instant now) {
         AbsentMembers.of(view, terms, now)
                 .forEach(
@@ -211,8 +218,8 @@ final class MemberChecks {
         if (status == null) {
             diagnosis.fail(
                     name,
-                    "its API does not answer: " + reported.unreachableReason(),
-                    "is the agent running there? If the machine has a new address, correct"
+                    "its REST API does not answer: " + reported.unreachableReason(),
+                    "check that its agent is running; if the node has a new address, correct"
                             + " restapi.connect_address and postgresql.connect_address there and"
                             + " restart the service");
             return;
@@ -220,15 +227,18 @@ final class MemberChecks {
         String state = status.path("state").asText();
         boolean leads = view.leader() != null && view.leader().name().value().equals(name);
         Member published = view.member(name);
-        // What it says itself, where the store does not tell.
+        // The member's own response is used if etcd does not have the state.
         String replication =
                 published == null || published.replicationState() == null
                         ? status.path("replication_state").asText(null)
                         : published.replicationState();
         if (change != null && change.inTransition().contains(name)) {
-            diagnosis.ok(name, "waits for the " + change.kind().label() + " to finish");
+            diagnosis.ok(name, "is waiting for the " + change.kind().label() + " to finish");
         } else if (!state.equals("running") && !state.equals("streaming")) {
-            diagnosis.fail(name, "its server is " + state, "tamada events " + name + " tells why");
+            diagnosis.fail(
+                    name,
+                    "the state of PostgreSQL is " + state,
+                    "run tamada events " + name + " to see why");
         } else if (status.path("tamada").has("login_failure")) {
             diagnosis.fail(
                     name,
@@ -237,14 +247,17 @@ final class MemberChecks {
         } else if (!leads && !"streaming".equals(replication) && view.leader() != null) {
             diagnosis.warn(
                     name,
-                    "it does not stream" + (replication == null ? "" : ": " + replication),
-                    "tamada why " + name + " tells what it does");
+                    "is not streaming" + (replication == null ? "" : ": " + replication),
+                    "run tamada why " + name + " to see what its agent is doing");
         } else {
-            diagnosis.ok(name, leads ? "leads" : "streams");
+            String standby = "streaming".equals(replication) ? "is streaming" : "is running";
+            diagnosis.ok(name, leads ? "is the leader" : standby);
         }
         if (status.path("pending_restart").asBoolean()) {
             diagnosis.warn(
-                    name, "a setting waits for a restart", "tamada restart " + scope + " " + name);
+                    name,
+                    "a parameter change is pending a restart",
+                    "run tamada restart --member " + name);
         }
         JsonNode guard = status.at("/tamada/guard");
         JsonNode watchdog = status.at("/tamada/watchdog");
@@ -256,7 +269,8 @@ final class MemberChecks {
         clock(name, reported);
     }
 
-    /// @param other the state of the other rung: either ends a primary that nothing else ends.
+    /// @param other the state of the other fencing layer. Either layer is sufficient to fence a
+    ///     primary.
     private void layer(String member, String layer, JsonNode reported, String other) {
         String state = reported.path("state").asText();
         String about = member + ", " + layer;
@@ -267,7 +281,7 @@ final class MemberChecks {
             String text = state + ": " + reported.path("reason").asText("no reason given");
             boolean required = reported.path("mode").asText().equals("required");
             if (required || state.equals("fired")) {
-                diagnosis.fail(about, text, "this member may not lead until that is mended");
+                diagnosis.fail(about, text, "this member cannot be the leader until this is fixed");
             } else if (other.equals("ready") || other.equals("armed")) {
                 diagnosis.ok(
                         about,
@@ -278,11 +292,11 @@ final class MemberChecks {
             } else {
                 diagnosis.warn(
                         about,
-                        text + "; a primary here does without it",
+                        text + "; a primary on this member runs without this fencing layer",
                         layer.equals("watchdog")
                                 ? "load the kernel module softdog and let the agent's user write"
                                         + " to /dev/watchdog, or set watchdog: {mode: off}"
-                                : "look at the agent's log, or set tamada: {guard: off}");
+                                : "read the agent's log, or set tamada: {guard: off}");
             }
         } else {
             diagnosis.ok(about, state);
@@ -294,7 +308,7 @@ final class MemberChecks {
             diagnosis.fail(
                     member + ", storage",
                     reported.path("trouble").asText(),
-                    "make room or mend the disk: a primary hands over");
+                    "free disk space or repair the disk; a primary with failed storage steps down");
         }
         freeSpace(member + ", data", reported.path("free_bytes"), reported.path("total_bytes"));
         freeSpace(
@@ -309,7 +323,7 @@ final class MemberChecks {
         }
         long percent = free.asLong() * 100 / total.asLong();
         String text = "%d MiB free, %d %%".formatted(free.asLong() / MIB, percent);
-        String hint = "make room: a full disk stops the server";
+        String hint = "free disk space, because PostgreSQL stops when the disk is full";
         if (percent < FREE_SPACE_FAIL_PERCENT) {
             diagnosis.fail(about, text, hint);
         } else if (percent < FREE_SPACE_WARN_PERCENT) {
@@ -323,16 +337,19 @@ final class MemberChecks {
         String about = member + ", slot " + slot.path("name").asText();
         long retained = slot.path("retained_bytes").asLong();
         String text =
-                "%s, holds back %d MiB of WAL"
+                "%s, retains %d MiB of WAL"
                         .formatted(
-                                slot.path("active").asBoolean() ? "in use" : "used by nobody",
+                                slot.path("active").asBoolean() ? "active" : "inactive",
                                 retained / MIB);
         String hint =
-                "bring its consumer back, or drop it; max_slot_wal_keep_size bounds what slots hold";
+                "make its consumer catch up, or drop the slot; max_slot_wal_keep_size limits the WAL that slots retain";
         if (slot.path("lost").asBoolean()) {
-            diagnosis.fail(about, "has lost the WAL that it was for", "drop it and copy anew");
+            diagnosis.fail(
+                    about,
+                    "is invalidated, because the WAL that it needs has been removed",
+                    "drop the slot and reinitialize its consumer");
         } else if (walFreeBytes >= 0 && retained > walFreeBytes && retained > SLOT_WARN_BYTES) {
-            diagnosis.fail(about, text + ", more than there is room left", hint);
+            diagnosis.fail(about, text + ", which is more than the free disk space", hint);
         } else if (retained > SLOT_WARN_BYTES) {
             diagnosis.warn(about, text, hint);
         }
@@ -345,8 +362,9 @@ final class MemberChecks {
         try {
             Instant there = Instant.parse(reported.why().path("time").asText());
             Duration apart = Duration.between(reported.askedAt(), there).abs();
-            String text = "%d ms from the clock here".formatted(apart.toMillis());
-            String hint = "let chrony or ntpd run: times of events and schedules are wrong";
+            String text = "differs from this machine's clock by %d ms".formatted(apart.toMillis());
+            String hint =
+                    "synchronize the clocks with chrony or ntpd, because event times and scheduled actions depend on them";
             if (apart.compareTo(CLOCK_FAIL) > 0) {
                 diagnosis.fail(member + ", clock", text, hint);
             } else if (apart.compareTo(CLOCK_WARN) > 0) {
@@ -356,7 +374,9 @@ final class MemberChecks {
             }
         } catch (DateTimeException unreadable) {
             diagnosis.warn(
-                    member + ", clock", "its time cannot be read", "is its agent a newer one?");
+                    member + ", clock",
+                    "the time that the member reports cannot be parsed",
+                    "check whether its agent runs a newer release than this command");
         }
     }
 }

@@ -17,6 +17,9 @@ import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.MemberQuery;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,10 +30,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/// What is wrong as seen from this node: its way to etcd, its configuration, its certificates, the
-/// roles that it names.
+/// Checks this node's connection to etcd, its configuration, its certificates, and the PostgreSQL
+/// roles that it is configured to use.
 final class NodeChecks {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -58,7 +60,7 @@ final class NodeChecks {
         this.diagnosis = diagnosis;
     }
 
-    /// Each endpoint by itself, by readings that a majority has to confirm.
+    /// Checks each endpoint separately, with linearizable reads.
     void etcd(Etcd3Settings settings, boolean managed) {
         managedEtcd = managed;
         for (HostPort endpoint : settings.hosts()) {
@@ -70,16 +72,15 @@ final class NodeChecks {
         if (settings.hosts().size() == 1 && !managed) {
             diagnosis.warn(
                     "etcd",
-                    "one endpoint alone is configured: while it is down, nobody who starts finds"
-                            + " the others",
-                    "name every member of etcd in etcd3.hosts");
+                    "only one endpoint is configured, so an agent that starts while it is down cannot find the other etcd members",
+                    "list every etcd member in etcd3.hosts");
         }
         if (settings.hosts().isEmpty()) {
             endpoint("etcd of " + settings.search().domain(), settings);
         }
     }
 
-    /// @param votes null when etcd does not tell.
+    /// @param votes null if the members of etcd cannot be listed.
     void votes(@Nullable EtcdVotes votes) {
         if (votes == null) {
             return;
@@ -93,20 +94,20 @@ final class NodeChecks {
                     votes.text() + ": " + EtcdVotes.TWO_NODES,
                     "add a third node for automatic failover");
         } else if (votes.toleratesOneFailure()) {
-            diagnosis.ok("votes", votes.text() + "; etcd tolerates the failure of one voter");
+            diagnosis.ok("votes", votes.text() + "; the failure of one is tolerated");
         } else {
             diagnosis.warn(
                     "votes",
-                    votes.text() + ": while one more is down, nobody can lead",
+                    votes.text()
+                            + ": if one more fails, etcd loses its quorum and no leader can be elected",
                     votes.voters() >= 3
-                            ? "bring the others back"
+                            ? "start the unreachable etcd members"
                                     + (votes.ofNodes()
                                             ? ", or remove a lost node with tamada leave NAME and add a new one"
                                             : "")
                             : votes.ofNodes()
-                                    ? "have three nodes; each gets its vote seconds after it has"
-                                            + " come"
-                                    : "run three members of etcd");
+                                    ? "run three nodes; a new node becomes a voting etcd member within seconds of joining"
+                                    : "run three etcd members");
         }
     }
 
@@ -129,21 +130,26 @@ final class NodeChecks {
                 }
             }
             Duration best = Duration.ofNanos(bestNanos);
-            String text = "confirmed reading in %d ms".formatted(best.toMillis());
+            String text = "a linearizable read took %d ms".formatted(best.toMillis());
             if (best.compareTo(SLOW) > 0) {
                 diagnosis.warn(
-                        about, text, "look at its disk (fsync) and the network: renewals need it");
+                        about,
+                        text,
+                        "check its disk (fsync latency) and the network, because the leader renews its lease through etcd");
             } else {
                 diagnosis.ok(about, text);
             }
         } catch (IllegalArgumentException unusable) {
-            diagnosis.fail(about, String.valueOf(unusable.getMessage()), "mend etcd3 in the file");
+            diagnosis.fail(
+                    about,
+                    String.valueOf(unusable.getMessage()),
+                    "correct the etcd3 section of the configuration file");
         }
     }
 
     private void unreachable(String about, String reason) {
         if (reason.contains("not supported for learner")) {
-            diagnosis.ok(about, "a learner, which has no vote yet");
+            diagnosis.ok(about, "is a learner, which is not a voting member yet");
             return;
         }
         diagnosis.fail(
@@ -152,19 +158,28 @@ final class NodeChecks {
                 managedEtcd
                         ? "start the node at that address or, if it is permanently lost, remove it"
                                 + " with tamada leave NAME"
-                        : "start that member of etcd, or take it out of etcd3.hosts or etcd3.srv's records");
+                        : "start that etcd member, or remove it from etcd3.hosts or from the DNS records of etcd3.srv");
     }
 
-    /// @param read null when the file is no agent's.
+    /// @param read null if the configuration file is not an agent's.
     void configuration(@Nullable SettingsResult read) {
         if (read == null) {
             return;
         }
-        read.warnings().forEach(line -> diagnosis.warn("configuration", line, "mend the file"));
+        read.warnings()
+                .forEach(
+                        line ->
+                                diagnosis.warn(
+                                        "configuration", line, "correct the configuration file"));
         switch (read) {
             case SettingsResult.Loaded _ -> diagnosis.ok("configuration", "valid");
             case SettingsResult.Refused(List<String> errors, _) ->
-                    errors.forEach(line -> diagnosis.fail("configuration", line, "mend the file"));
+                    errors.forEach(
+                            line ->
+                                    diagnosis.fail(
+                                            "configuration",
+                                            line,
+                                            "correct the configuration file"));
         }
     }
 
@@ -201,14 +216,18 @@ final class NodeChecks {
                     about,
                     PemFiles.certificates(file),
                     now,
-                    "renew it; SIGHUP or tamada reload takes it in");
+                    "renew the certificate, and load it with tamada reload or SIGHUP");
         } catch (TlsFileException unreadable) {
-            diagnosis.fail(about, String.valueOf(unreadable.getMessage()), "mend the file");
+            diagnosis.fail(
+                    about,
+                    String.valueOf(unreadable.getMessage()),
+                    "correct or replace the certificate file");
         }
     }
 
-    /// Of a chain the certificate counts that ends first. One that is made for days is renewed in
-    /// its last days, by programs or by the node itself, and nobody is to be alarmed before.
+    /// Checks the certificate of the chain that expires first. The thresholds shrink with its
+    /// lifetime, because a short-lived certificate is normally renewed automatically in its last
+    /// days.
     void expiry(String about, Collection<X509Certificate> chain, Instant now, String renewal) {
         X509Certificate first =
                 Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
@@ -220,7 +239,7 @@ final class NodeChecks {
         Instant end = first.getNotAfter().toInstant();
         Duration life = Duration.between(first.getNotBefore().toInstant(), end);
         if (end.isBefore(now)) {
-            diagnosis.fail(about, "has expired on " + end, hint);
+            diagnosis.fail(about, "expired on " + end, hint);
         } else if (end.isBefore(now.plus(shorter(EXPIRY_FAIL, life.dividedBy(8))))) {
             diagnosis.fail(about, "expires on " + end, hint);
         } else if (end.isBefore(now.plus(shorter(EXPIRY_WARN, life.dividedBy(4))))) {
@@ -238,7 +257,7 @@ final class NodeChecks {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    /// Asks the leader's server, as the superuser of the file.
+    /// Checks the roles on the leader's server, connected as the configured superuser.
     void privileges(AgentSettings settings, HostPort server) {
         PostgresqlSettings postgresql = settings.postgresql();
         var superuser = postgresql.superuser();
@@ -274,19 +293,22 @@ final class NodeChecks {
             case MemberQuery.QueryResult.Failed(String state, String message) ->
                     diagnosis.warn(
                             about,
-                            "cannot be looked at on %s: %s".formatted(server, message),
+                            "cannot be checked on %s: %s".formatted(server, message),
                             "28P01".equals(state)
-                                    ? "the superuser's password in the file is wrong"
-                                    : "let pg_hba.conf admit the superuser from here");
+                                    ? "correct the superuser's password in the configuration file"
+                                    : "check that pg_hba.conf allows the superuser to connect from this machine");
             case MemberQuery.QueryResult.OtherRole _ -> throw new IllegalStateException(about);
         }
     }
 
-    /// @param row may log in, is superuser, may replicate, may do what pg_rewind does.
+    /// @param row whether the role can log in, is a superuser, can replicate, and can run the
+    ///     functions that pg_rewind needs; null if the role does not exist.
     void rights(String about, String use, @Nullable List<? extends @Nullable Object> row) {
         if (row == null) {
             diagnosis.fail(
-                    about, "is not there", "CREATE ROLE it, as postgresql.authentication says");
+                    about,
+                    "does not exist",
+                    "create it with CREATE ROLE, as configured in postgresql.authentication");
             return;
         }
         boolean superuser = Boolean.TRUE.equals(row.get(1));
@@ -297,20 +319,19 @@ final class NodeChecks {
                     default -> superuser || Boolean.TRUE.equals(row.get(3));
                 };
         if (!Boolean.TRUE.equals(row.getFirst())) {
-            diagnosis.fail(about, "may not log in", "ALTER ROLE … LOGIN");
+            diagnosis.fail(about, "cannot log in", "run ALTER ROLE … LOGIN");
         } else if (!enough) {
             diagnosis.fail(
                     about,
-                    "lacks what it is for",
+                    "lacks the required privileges",
                     switch (use) {
-                        case "superuser" -> "ALTER ROLE … SUPERUSER";
-                        case "replication" -> "ALTER ROLE … REPLICATION";
+                        case "superuser" -> "run ALTER ROLE … SUPERUSER";
+                        case "replication" -> "run ALTER ROLE … REPLICATION";
                         default ->
-                                "GRANT EXECUTE on pg_ls_dir, pg_stat_file and pg_read_binary_file"
-                                        + " to it";
+                                "grant it EXECUTE on pg_ls_dir, pg_stat_file and pg_read_binary_file";
                     });
         } else {
-            diagnosis.ok(about, "may do what it is for");
+            diagnosis.ok(about, "has the required privileges");
         }
     }
 }

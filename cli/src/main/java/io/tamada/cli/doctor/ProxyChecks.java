@@ -6,17 +6,19 @@ import io.tamada.command.DcsOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Diagnosis;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/// Whether the proxies check every member, and whether a running HAProxy sends writes to the
+/// Checks that the proxies monitor every member, and that a running HAProxy routes writes to the
 /// leader.
 final class ProxyChecks {
 
-    /// The backend of generated configurations that leads to the primary.
+    /// The backend that routes to the primary in a generated configuration.
     private static final String WRITES = "primary";
 
     private ProxyChecks() {}
@@ -28,8 +30,8 @@ final class ProxyChecks {
         }
     }
 
-    /// @param statistics what HAProxy says to `show stat`.
-    /// @param leader `HOST:PORT` of the leader's server; null when nobody leads.
+    /// @param statistics the response of HAProxy to `show stat`.
+    /// @param leader `HOST:PORT` of the leader's server, or null if there is no leader.
     static void statistics(Diagnosis diagnosis, String statistics, @Nullable String leader) {
         List<String> lines = statistics.lines().filter(line -> !line.isBlank()).toList();
         int head = 0;
@@ -39,8 +41,8 @@ final class ProxyChecks {
         if (head == lines.size()) {
             diagnosis.fail(
                     "HAProxy",
-                    "its answer has no statistics",
-                    "is this the stats socket (stats socket PATH level admin)?");
+                    "the response contains no statistics",
+                    "check that the path is that of the stats socket (stats socket PATH level admin)");
             return;
         }
         Map<String, Integer> columns = new HashMap<>();
@@ -67,11 +69,13 @@ final class ProxyChecks {
         } else {
             diagnosis.fail(
                     "HAProxy",
-                    "writes go to %s, the leader is %s"
+                    "writes go to %s, but %s"
                             .formatted(
-                                    up.isEmpty() ? "nobody" : String.join(" and ", up),
-                                    leader == null ? "nobody" : leader),
-                    "compare its servers and their checks with tamada haproxy-config");
+                                    up.isEmpty() ? "no server" : String.join(" and ", up),
+                                    leader == null
+                                            ? "the cluster has no leader"
+                                            : "the leader is " + leader),
+                    "compare its servers and health checks with the output of tamada haproxy-config");
         }
     }
 

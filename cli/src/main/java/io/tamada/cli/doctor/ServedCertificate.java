@@ -2,6 +2,9 @@ package io.tamada.cli.doctor;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.http.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -12,18 +15,18 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
-/// The certificate that a server shows to whoever connects: a renewed file is of no use before it
-/// is read.
+/// Reads the certificate that a server presents to its clients. A renewed file has no effect until
+/// the server has loaded it.
 public final class ServedCertificate {
 
     private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
 
-    /// PostgreSQL's request to go on with TLS, and its consent.
+    /// The code of PostgreSQL's SSLRequest message.
     private static final int SSL_REQUEST = 80_877_103;
 
     private static final int SSL_REQUEST_BYTES = 8;
@@ -31,10 +34,10 @@ public final class ServedCertificate {
 
     private ServedCertificate() {}
 
-    /// The chain; empty where none is shown.
+    /// Returns the certificate chain, which is empty if the server presents none.
     ///
-    /// @param isPostgres whether the connection begins with PostgreSQL's request.
-    /// @throws IOException when nobody can be reached there.
+    /// @param isPostgres whether the connection starts with PostgreSQL's SSLRequest.
+    /// @throws IOException if the server is unreachable.
     public static List<X509Certificate> chain(HostPort server, boolean isPostgres)
             throws IOException {
         AtomicReference<X509Certificate @Nullable []> shown = new AtomicReference<>();
@@ -55,7 +58,7 @@ public final class ServedCertificate {
         } catch (GeneralSecurityException impossible) {
             throw new IOException(impossible);
         } catch (IOException refused) {
-            // A server that wants a certificate of ours has shown its own before.
+            // A server that requires a client certificate has already presented its own.
             if (shown.get() == null) {
                 throw refused;
             }
@@ -72,7 +75,7 @@ public final class ServedCertificate {
         return new DataInputStream(socket.getInputStream()).read() == SSL_ACCEPTED;
     }
 
-    /// Looks at the chain and judges nothing: an expired one has to be seen as well.
+    /// Captures the chain without verifying it, because an expired one has to be reported too.
     private static final class ChainCapture extends PeerTls.AnyPeer {
 
         private final AtomicReference<X509Certificate @Nullable []> shown;

@@ -4,6 +4,7 @@ import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.TrialStartCheck;
+
 import java.util.List;
 import java.util.Map;
 
@@ -33,7 +34,7 @@ record StartChecks(Diagnosis diagnosis) {
                     about,
                     "not checked: " + (result == null ? answer.text().strip() : result.error()),
                     answer.status() == 401 || answer.status() == 403
-                            ? "run doctor on a member, or with the credentials of the REST API"
+                            ? "run tamada doctor on a node, or with the credentials of the REST API"
                             : "");
         } else if (result.fails()) {
             result.problems()

@@ -3,24 +3,28 @@ package io.tamada.cli.report;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/// The last failover as Markdown.
+/// Formats the last failover as a Markdown report.
 final class FailoverReport {
 
     private static final Map<String, String> PHASES =
             Map.of(
-                    "detect", "the lease of the former leader runs out, from its last renewal",
-                    "race", "the standbys compare their positions, and one takes the lease",
-                    "promote", "its server becomes the primary",
+                    "detect",
+                            "the lease of the former leader expires, measured from its last renewal",
+                    "race",
+                            "the standbys compare their WAL positions, and one acquires the leader lock",
+                    "promote", "PostgreSQL on the new leader is promoted",
                     "open", "the first write can be acknowledged");
 
     private FailoverReport() {}
 
-    /// Null when none is on record.
+    /// Returns null if no failover is recorded.
     static @Nullable String of(String scope, EventLog log) {
         ClusterEvent failover = log.newest(EventKind.FAILOVER);
         if (failover == null) {
@@ -53,14 +57,17 @@ final class FailoverReport {
         }
         List<ClusterEvent> before =
                 log.events().stream().filter(event -> event.seq() < failover.seq()).toList();
-        list(text, "Before", before.subList(Math.max(0, before.size() - 5), before.size()));
         list(
                 text,
-                "Afterwards",
+                "Events before the failover",
+                before.subList(Math.max(0, before.size() - 5), before.size()));
+        list(
+                text,
+                "Events after the failover",
                 log.after(failover.seq()).stream()
                         .filter(event -> event.episode() == failover.episode())
                         .toList());
-        text.append("\n## Now\n\n");
+        text.append("\n## Current state\n\n");
         log.told()
                 .members()
                 .forEach(
@@ -72,7 +79,7 @@ final class FailoverReport {
                                                         health.name().toLowerCase(Locale.ROOT),
                                                         name.equals(log.told().leader())
                                                                         && !log.told().leaderless()
-                                                                ? ", leads"
+                                                                ? ", leader"
                                                                 : "")));
         return text.toString();
     }

@@ -3,9 +3,11 @@ package io.tamada.cli.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.config.YamlDocument;
 import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.dcs.codec.Secrets;
+
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedSet;
@@ -30,14 +32,14 @@ final class Redaction {
     /// Program names, paths, host addresses and options, which the logs need to stay readable.
     private static final Pattern ORDINARY_WORD = Pattern.compile("[a-z_./-]*|[0-9.]*\\.[0-9]*");
 
-    /// The longest first, so that a whole command is masked before its parts.
+    /// The longest text comes first, so that a whole command is masked before its parts.
     private final SortedSet<String> masked =
             new TreeSet<>(
                     Comparator.comparingInt(String::length)
                             .reversed()
                             .thenComparing(Comparator.naturalOrder()));
 
-    /// A configuration in YAML or JSON, as JSON without comments.
+    /// Redacts a configuration in YAML or JSON, and returns it as JSON without comments.
     String configuration(String yaml) {
         if (!(YamlDocument.parse(yaml, "the file")
                 instanceof YamlDocument.YamlResult.Read(Map<?, ?> value))) {
@@ -57,7 +59,7 @@ final class Redaction {
         }
     }
 
-    /// Any other file. A JSON document remains valid JSON.
+    /// Redacts any other file. A JSON document remains valid JSON.
     String file(String content) {
         try {
             return ExportFilter.document(JSON.readTree(content), this::withoutRemembered)

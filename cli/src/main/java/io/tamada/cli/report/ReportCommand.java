@@ -1,6 +1,7 @@
 package io.tamada.cli.report;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -21,6 +22,12 @@ import io.tamada.features.observability.journal.JournalFile;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.settings.InstanceSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -34,32 +41,31 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
-/// Collects what somebody needs who was not there. What cannot be had is noted in its place: a
-/// report is wanted when things are broken.
+/// Collects the information that is needed to analyze a problem elsewhere. If a part cannot be
+/// read, its file contains the error instead, because a report is needed most when something is
+/// broken.
 @Command(
         name = "report",
-        description =
-                "Write one archive for a bug report: configuration without secrets, states, events, journals, versions, last log lines.",
-        footer = {
-            "",
-            "Example: tamada -c CONFIG.yml report",
-            "Example: tamada -c CONFIG.yml report --failover"
-        })
+        description = {
+            "Collect diagnostic data for a bug report.",
+            "The ZIP archive contains the configuration without secrets, the state of each member, the events, the journals, the versions and the last log lines. Logs may quote data, so read the archive before you share it."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada report", "  tamada report --failover"})
 public final class ReportCommand extends DcsCommand {
 
     @Option(
             names = "--failover",
-            description = "Print the story of the last failover instead, as Markdown.")
+            description =
+                    "Print a summary of the last failover as Markdown, instead of writing an archive.")
     private boolean failover;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "Default: tamada-report-TIME.zip, here.")
+            description =
+                    "File for the archive, which must not exist yet. Default: tamada-report-TIME.zip in the current directory.")
     private @Nullable Path output;
 
     private final Map<String, String> files = new TreeMap<>();
@@ -76,7 +82,8 @@ public final class ReportCommand extends DcsCommand {
         if (failover) {
             String summary = FailoverReport.of(scope, ClusterEvents.read(settings));
             if (summary == null) {
-                throw new CommandException(1, "no failover is among the last events of " + scope);
+                throw new CommandException(
+                        1, "no failover is recorded in the recent events of cluster " + scope);
             }
             print(ExportFilter.text(summary));
             return;
@@ -179,7 +186,7 @@ public final class ReportCommand extends DcsCommand {
         try {
             files.put(name, source.read());
         } catch (CommandException | IOException failure) {
-            files.put(name, "It cannot be read: " + failure.getMessage());
+            files.put(name, "This information could not be read: " + failure.getMessage());
         }
     }
 

@@ -12,11 +12,13 @@ import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.platform.runtime.SystemClock;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the members of etcd and the records of the nodes that run them.
 public final class EtcdMembershipReader {
@@ -26,7 +28,7 @@ public final class EtcdMembershipReader {
 
     private EtcdMembershipReader() {}
 
-    /// Null when etcd does not answer, or when the user may not list its members.
+    /// Returns null if etcd is unreachable, or if the user may not list its members.
     public static @Nullable EtcdMembership read(DcsSettings settings) {
         try (EtcdConnection etcd = EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
             return read(etcd, settings);
@@ -56,7 +58,7 @@ public final class EtcdMembershipReader {
         return nodes == null ? null : new EtcdMembership(read.members(), answering, nodes);
     }
 
-    /// Null when etcd does not answer.
+    /// Returns null if etcd is unreachable.
     public static @Nullable List<NodeRecord> nodes(
             EtcdConnection etcd, String namespace, String scope) {
         var records = new EtcdNodeRecords(etcd.kv(), new SystemClock(), namespace, scope);

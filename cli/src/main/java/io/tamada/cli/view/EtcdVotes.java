@@ -4,21 +4,23 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.EtcdMembership;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/// Who votes in etcd, and whether that would outlive the death of one.
+import java.util.List;
+
+/// Counts the voting etcd members, and determines whether etcd would tolerate the failure of one.
 ///
-/// @param voters how many have a vote.
-/// @param answering how many of them answer; all, where etcd is run by others, who may be reached
-///     elsewhere than they say.
-/// @param ofNodes whether the members are those of whole nodes (`tamada node`).
+/// @param voters the number of voting members.
+/// @param answering the number of voting members that respond. All members of an external etcd
+///     count as responding, because the addresses that they advertise may be unreachable from here.
+/// @param ofNodes whether etcd is managed by the nodes (`tamada node`).
 /// @param unreachable the names of the nodes that do not answer.
 /// @param twoNodes whether exactly two nodes may run an etcd member.
 public record EtcdVotes(
         int voters, int answering, boolean ofNodes, List<String> unreachable, boolean twoNodes) {
 
-    /// What a cluster of two nodes tolerates.
+    /// Describes the failures that a cluster of two nodes tolerates.
     public static final String TWO_NODES =
             "with two nodes, writes continue without the standby, but losing the primary requires"
                     + " tamada recover-etcd on the standby";
@@ -27,7 +29,7 @@ public record EtcdVotes(
         unreachable = List.copyOf(unreachable);
     }
 
-    /// Null when etcd does not tell, as to a user without the right to ask.
+    /// Returns null if the members of etcd cannot be listed, for example for lack of permission.
     public static @Nullable EtcdVotes read(DcsSettings settings) {
         EtcdMembership membership = EtcdMembershipReader.read(settings);
         return membership == null ? null : of(membership);
@@ -42,7 +44,7 @@ public record EtcdVotes(
                 etcd.candidates() == 2);
     }
 
-    /// What to do about a node that does not answer.
+    /// Returns the advice for an unreachable node.
     public static String remedy(String name) {
         return "start it or, if it is permanently lost, run: tamada leave " + name;
     }
@@ -57,23 +59,24 @@ public record EtcdVotes(
 
     public String text() {
         return answering < voters
-                ? "%d of %d voters in etcd answer".formatted(answering, voters)
-                : "%d %s in etcd".formatted(voters, voters == 1 ? "member votes" : "members vote");
+                ? "%d of %d voting etcd members are reachable".formatted(answering, voters)
+                : "etcd has %d voting %s".formatted(voters, voters == 1 ? "member" : "members");
     }
 
-    /// Of whole nodes: why the death of one would leave nobody to lead; empty when it would not, or
-    /// when there is only one node, whose death nothing can make up for.
+    /// Returns why the failure of one node with managed etcd would leave the cluster without a
+    /// leader. The result is empty if it would not, or if there is only one node, whose failure can
+    /// never be tolerated.
     String whyNoFailureTolerated(ClusterView view) {
         if (!ofNodes || view.members().size() < 2) {
             return "";
         }
         if (!toleratesOneFailure()) {
             return text()
-                    + (voters < 3 ? ", and three votes are needed" : "")
+                    + (voters < 3 ? ", and three are needed" : "")
                     + (twoNodes && voters == 1 ? "; " + TWO_NODES : "");
         }
         return view.leader() != null && view.members().stream().noneMatch(Member::isStreaming)
-                ? "no standby streams yet"
+                ? "no standby is streaming yet"
                 : "";
     }
 }

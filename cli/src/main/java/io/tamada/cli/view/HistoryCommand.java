@@ -5,22 +5,29 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.wal.TimelineHistory;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The failovers and switchovers so far.
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Shows the timeline history, which has an entry for each failover and switchover.
 @Command(
         name = "history",
-        description = "Show the failovers and switchovers so far.",
-        footer = {"", "Example: tamada -c /etc/patroni/config.yml history -f json"})
+        description = "Show past failovers and switchovers.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada history", "  tamada history --format json"})
 public final class HistoryCommand extends DcsCommand {
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "The cluster's name.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     @Mixin private FormatOption output = new FormatOption();

@@ -11,6 +11,14 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.observability.command.ClusterEvents;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -19,17 +27,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// The members of clusters.
+/// Lists the members of one or more clusters.
 @Command(
         name = "list",
-        description = "List the members of a cluster.",
-        footer = {"", "Example: tamada -c /etc/patroni/config.yml list -e"})
+        description = "List the members with their roles, states and lag.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada list",
+            "  tamada list --extended --watch 5s",
+            "  tamada list --format json"
+        })
 public final class ListCommand extends DcsCommand {
 
     private static final DateTimeFormatter STAMP =
@@ -38,12 +46,13 @@ public final class ListCommand extends DcsCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "CLUSTER",
-            description = "Names of clusters; default: scope of the configuration file.")
+            description = "Names of the clusters. Default: scope in the configuration file.")
     private List<String> scopes = new ArrayList<>();
 
     @Option(
             names = {"-e", "--extended"},
-            description = "Show all columns.")
+            description =
+                    "Show the columns for pending restarts, scheduled restarts and tags even if they are empty.")
     private boolean extended;
 
     @Option(

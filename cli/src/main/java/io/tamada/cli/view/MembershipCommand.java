@@ -1,6 +1,7 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
@@ -11,6 +12,12 @@ import io.tamada.command.TextTable;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipRule;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,35 +25,37 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
-/// Which nodes belong together, who votes in etcd, and what is to be done about that.
+/// Shows the nodes with managed etcd, their etcd members, and the next planned membership change.
 @Command(
         name = "membership",
-        description =
-                "Show the nodes, their votes in etcd, and what whoever looks after them does next and"
-                        + " why. `membership plan` shows the last only; with MEMBERSHIP_DRY_RUN=true a"
-                        + " node says it and does not do it.",
-        footer = {"", "Example: docker exec NODE tamada membership plan"})
+        description = {
+            "Show the nodes and their managed etcd members.",
+            "The output also shows the next planned membership change and the reason for it. A node that runs with MEMBERSHIP_DRY_RUN=true reports its plan but does not carry it out."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada membership", "  tamada membership plan"})
 public final class MembershipCommand extends DcsCommand {
 
     private static final String PLAN = "plan";
 
-    @Parameters(arity = "0..1", paramLabel = PLAN, description = "Only what is to be done.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = PLAN,
+            description = "Show only the planned change, without the table of nodes.")
     private @Nullable String part;
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         if (part != null && !part.toLowerCase(Locale.ROOT).equals(PLAN)) {
             throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION, "found " + part + ", expected plan or nothing");
+                    ExitCodes.BAD_CONFIGURATION,
+                    "found " + part + ", expected plan or no argument");
         }
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
         TreeMap<String, JsonNode> reported = new TreeMap<>();
-        List<String> silent = new ArrayList<>();
+        List<String> withoutReport = new ArrayList<>();
         Set<String> unreachable = new TreeSet<>();
         List<Member> members;
         String etcdFailure = null;
@@ -64,7 +73,7 @@ public final class MembershipCommand extends DcsCommand {
             JsonNode answer = response.json();
             JsonNode membership = answer == null ? null : answer.get("membership");
             if (membership == null) {
-                silent.add(member.name().value());
+                withoutReport.add(member.name().value());
             } else {
                 reported.put(member.name().value(), membership);
             }
@@ -75,9 +84,11 @@ public final class MembershipCommand extends DcsCommand {
         if (reported.isEmpty()) {
             throw new DcsOptions.CommandException(
                     1,
-                    silent.isEmpty()
+                    withoutReport.isEmpty()
                             ? "the cluster has no members"
-                            : "none of " + silent + " is a whole node (tamada node) that answers");
+                            : "none of the members "
+                                    + withoutReport
+                                    + " is a reachable node with managed etcd");
         }
         // Without a majority no node can be removed, so tamada leave is not advised then.
         EtcdVotes votes = etcdFailure == null ? EtcdVotes.read(settings) : null;
@@ -90,8 +101,8 @@ public final class MembershipCommand extends DcsCommand {
         }
         print(plans(reported));
         removable.forEach(name -> print(EtcdVotes.unreachableLine(name) + "\n"));
-        for (String name : silent) {
-            warn(name + " does not answer");
+        for (String name : withoutReport) {
+            warn(name + " does not answer, or is not a node with managed etcd");
         }
     }
 

@@ -2,6 +2,7 @@ package io.tamada.cli.view;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
@@ -11,38 +12,47 @@ import io.tamada.config.YamlText;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.dcs.codec.ConfigHistory;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// The dynamic configuration.
+/// Shows the dynamic configuration or the history of its changes.
 @Command(
         name = "show-config",
-        description = "Show the dynamic configuration as YAML, or its last changes.",
-        footer = {"", "Example: tamada -c /etc/patroni/config.yml show-config"})
+        description = "Show the dynamic configuration or its recent changes.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada show-config", "  tamada show-config --history"})
 public final class ShowConfigCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "The cluster's name.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     @Option(
             names = {"--history"},
-            description = "Show who has changed what, and when, instead.")
+            description =
+                    "Show the recent changes, with their time and author, instead of the configuration.")
     private boolean history;
 
     @Option(
             names = {"-f", "--format"},
+            paramLabel = "FORMAT",
             converter = OutputFormat.FormatConverter.class,
             completionCandidates = OutputFormat.FormatCandidates.class,
-            description = "Of the history: ${COMPLETION-CANDIDATES} (default: pretty).")
+            description = "Output format of --history: ${COMPLETION-CANDIDATES}. Default: pretty.")
     private @Nullable OutputFormat format;
 
     @Override
@@ -55,19 +65,23 @@ public final class ShowConfigCommand extends DcsCommand {
         }
         if (format != null) {
             throw new DcsOptions.CommandException(
-                    ExitCodes.BAD_CONFIGURATION,
-                    "--format: found without --history, expected beside it");
+                    ExitCodes.BAD_CONFIGURATION, "--format can be used only with --history");
         }
         StoredConfig config = DcsOptions.read(settings, List.of(name)).getFirst().seen().config();
         if (config == null) {
             throw new DcsOptions.CommandException(
-                    1, "cluster " + name + " has no configuration in etcd: is the name right?");
+                    1,
+                    "cluster "
+                            + name
+                            + " has no configuration in etcd; check the name of the cluster");
         }
         try {
             print(YamlText.block(new ObjectMapper().readValue(config.json(), Object.class)));
         } catch (JsonProcessingException malformed) {
             throw new DcsOptions.CommandException(
-                    1, "the config key holds no JSON: " + malformed.getOriginalMessage());
+                    1,
+                    "the config key in etcd does not contain valid JSON: "
+                            + malformed.getOriginalMessage());
         }
     }
 
@@ -92,12 +106,12 @@ public final class ShowConfigCommand extends DcsCommand {
         print(form.write("", List.of("Time", "By", "How", "Change"), Set.of(), rows, true));
     }
 
-    /// One setting a line.
+    /// Returns one line for each changed setting.
     static List<String> lines(ConfigChange change) {
         List<String> lines = new ArrayList<>();
         for (ConfigChange.ChangedSetting setting : change.settings()) {
             if (setting.from() == null && setting.to() == null) {
-                lines.add(setting.path().isEmpty() ? "what is not known" : setting.path());
+                lines.add(setting.path().isEmpty() ? "unknown change" : setting.path());
             } else {
                 lines.add(
                         setting.path()
@@ -107,6 +121,6 @@ public final class ShowConfigCommand extends DcsCommand {
                                 + (setting.to() == null ? "none" : setting.to()));
             }
         }
-        return lines.isEmpty() ? List.of("a secret, which is not shown") : lines;
+        return lines.isEmpty() ? List.of("a secret setting, which is not shown") : lines;
     }
 }

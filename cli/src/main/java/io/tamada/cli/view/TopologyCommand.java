@@ -6,20 +6,26 @@ import io.tamada.command.MemberRows;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
-import java.util.ArrayList;
-import java.util.List;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Who copies from whom.
+import java.util.ArrayList;
+import java.util.List;
+
+/// Shows the members as a replication tree.
 @Command(
         name = "topology",
-        description = "Show who copies from whom.",
-        footer = {"", "Example: tamada -c /etc/patroni/config.yml topology"})
+        description = "Show which member replicates from which.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada topology"})
 public final class TopologyCommand extends DcsCommand {
 
-    @Parameters(arity = "0..*", paramLabel = "CLUSTER", description = "Names of clusters.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CLUSTER",
+            description = "Names of the clusters. Default: scope in the configuration file.")
     private List<String> scopes = new ArrayList<>();
 
     @Mixin private WatchOptions watch = new WatchOptions();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.ClusterViews;
 import io.tamada.config.mapping.SettingsAsWritten;
@@ -19,6 +20,13 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.tls.PemFiles;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,11 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorTest {
 
@@ -58,7 +61,7 @@ class DoctorTest {
     }
 
     private String checked(MemberChecks.MemberReport reported) {
-        new MemberChecks("demo", diagnosis).member(VIEW, "b", reported);
+        new MemberChecks(diagnosis).member(VIEW, "b", reported);
         return diagnosis.text();
     }
 
@@ -70,7 +73,7 @@ class DoctorTest {
 
     @Test
     void aHealthyClusterFailsNowhere() throws Exception {
-        MemberChecks checks = new MemberChecks("demo", diagnosis);
+        MemberChecks checks = new MemberChecks(diagnosis);
         MemberChecks.MemberReport good =
                 said(
                         "'guard': {'mode': 'required', 'state': 'armed'},"
@@ -84,14 +87,16 @@ class DoctorTest {
                 .isNotEmpty()
                 .allMatch(finding -> finding.grade() == Diagnosis.Grade.OK);
         assertThat(diagnosis.text())
-                .contains("OK    a: leads\n", "OK    b, clock: 200 ms from the clock here\n");
+                .contains(
+                        "OK    a: is the leader\n",
+                        "OK    b, clock: differs from this machine's clock by 200 ms\n");
     }
 
     @Test
     void whatIsStoredAndNotUsedAsItIsWrittenHasALineEach() throws Exception {
         ClusterConfig config =
                 SettingsAsWritten.of("{\"ttl\":\"abc\",\"synchronus_mode\":true}").config();
-        new MemberChecks("demo", diagnosis)
+        new MemberChecks(diagnosis)
                 .times(
                         ClusterViews.view(
                                 "a", Objects.requireNonNull(config), null, VIEW.members().get(0)));
@@ -109,14 +114,14 @@ class DoctorTest {
                 "'guard': {'mode': 'required', 'state': 'unavailable', 'reason': 'r'}|FAIL  b, guard",
                 "'guard': {'mode': 'automatic', 'state': 'unavailable'}|WARN  b, guard",
                 "'watchdog': {'mode': 'automatic', 'state': 'unavailable', 'reason': 'r'}|"
-                        + "WARN  b, watchdog: unavailable: r; a primary here does without it; load",
+                        + "WARN  b, watchdog: unavailable: r; a primary on this member runs without this fencing layer; load",
                 "'watchdog': {'mode': 'automatic', 'state': 'fired'}|FAIL  b, watchdog",
-                "'storage': {'trouble': 'no room'}|FAIL  b, storage: no room; make room",
+                "'storage': {'trouble': 'no room'}|FAIL  b, storage: no room; free disk space",
                 "'storage': {'free_bytes': 10, 'total_bytes': 100}|WARN  b, data",
                 "'storage': {'wal_free_bytes': 4, 'wal_total_bytes': 100}|FAIL  b, WAL",
                 "'slots': [{'name': 's', 'lost': true}]|FAIL  b, slot s",
                 "'slots': [{'name': 's', 'active': false, 'retained_bytes': 999000000}]|"
-                        + "WARN  b, slot s: used by nobody, holds back 952 MiB of WAL; bring",
+                        + "WARN  b, slot s: inactive, retains 952 MiB of WAL; make its consumer",
                 "'slots': [{'name': 's', 'retained_bytes': 999000000}],"
                         + "'storage': {'wal_free_bytes': 900000000}|FAIL  b, slot s",
             },
@@ -136,31 +141,32 @@ class DoctorTest {
                         json("{'leader': 'b', 'why_not': 'x', 'time': '2026-03-01T12:00:40Z'}"),
                         "",
                         NOW);
-        new MemberChecks("demo", diagnosis).leader(VIEW, Map.of("a", said(""), "b", other));
+        new MemberChecks(diagnosis).leader(VIEW, Map.of("a", said(""), "b", other));
         assertThat(checked(other))
                 .contains(
-                        "FAIL  leader: b takes b for the leader, etcd says a",
-                        "WARN  successor: nobody is known",
-                        "FAIL  b: its server is stopped; tamada events b",
-                        "FAIL  b, clock: 40000 ms");
+                        "FAIL  leader: b reports b as the leader, but the leader in etcd is a",
+                        "WARN  successor: no standby is known",
+                        "FAIL  b: the state of PostgreSQL is stopped; run tamada events b",
+                        "FAIL  b, clock: differs from this machine's clock by 40000 ms");
         assertThat(checked(new MemberChecks.MemberReport(null, null, "refused", NOW)))
-                .contains("FAIL  b: its API does not answer: refused; is the agent running");
-        new MemberChecks("demo", diagnosis).leader(ClusterViews.view(null), Map.of());
-        assertThat(diagnosis.text()).contains("FAIL  leader: nobody leads");
+                .contains(
+                        "FAIL  b: its REST API does not answer: refused; check that its agent is running");
+        new MemberChecks(diagnosis).leader(ClusterViews.view(null), Map.of());
+        assertThat(diagnosis.text()).contains("FAIL  leader: the cluster has no leader");
     }
 
     @Test
     void aPatroniThatStreamsIsASuccessorThoughItDoesNotSaySo() throws Exception {
         MemberChecks.MemberReport patroni =
                 new MemberChecks.MemberReport(json("{'state': 'running'}"), null, "", NOW);
-        new MemberChecks("demo", diagnosis).leader(VIEW, Map.of("a", said(""), "b", patroni));
+        new MemberChecks(diagnosis).leader(VIEW, Map.of("a", said(""), "b", patroni));
         assertThat(diagnosis.text()).doesNotContain("successor");
     }
 
     @Test
     void whereOnlyOneMemberMayLeadItIsNamedWithWhatToType() {
         ClusterConfig config = SettingsAsWritten.of("{\"synchronous_mode\":true}").config();
-        new MemberChecks("demo", diagnosis)
+        new MemberChecks(diagnosis)
                 .leader(
                         ClusterViews.vacant(
                                 Objects.requireNonNull(config),
@@ -168,8 +174,8 @@ class DoctorTest {
                         Map.of());
         assertThat(diagnosis.text())
                 .contains(
-                        "FAIL  leader: nobody leads, and only a is known to have every acknowledged"
-                                + " commit; bring it back, or give up what another one lacks:"
+                        "FAIL  leader: the cluster has no leader, and only a is known to have every acknowledged"
+                                + " commit; start that member, or accept the loss of the commits that another member lacks:"
                                 + " tamada failover --candidate NAME");
     }
 
@@ -189,7 +195,7 @@ class DoctorTest {
         MemberChecks.MemberReport waits =
                 new MemberChecks.MemberReport(
                         json("{'state': 'running', 'pending_restart': true}"), null, "", NOW);
-        assertThat(checked(waits)).contains("tamada restart demo b\n");
+        assertThat(checked(waits)).contains("tamada restart --member b\n");
     }
 
     private static LeaderTerm led(String leader, long epoch, String from, @Nullable String until) {
@@ -205,7 +211,7 @@ class DoctorTest {
 
     @Test
     void aMemberThatIsGoneIsNamedByWhatIsLeftOfIt() {
-        MemberChecks checks = new MemberChecks("demo", diagnosis);
+        MemberChecks checks = new MemberChecks(diagnosis);
         ClusterStatus status =
                 new ClusterStatus(Lsn.ZERO, new TreeMap<>(), List.of("a", "b", "e_1"));
         checks.absent(
@@ -224,7 +230,7 @@ class DoctorTest {
                 .contains(
                         "WARN  c: its agent is stopped or cannot reach etcd (it is a former leader)",
                         "WARN  d: its agent is stopped or cannot reach etcd (it is a former leader)",
-                        "WARN  e_1: its agent is stopped or cannot reach etcd (the leader keeps its slot)");
+                        "WARN  e_1: its agent is stopped or cannot reach etcd (the leader retains its replication slot)");
         assertThat(diagnosis.findings()).hasSize(3);
     }
 
@@ -260,7 +266,7 @@ class DoctorTest {
         ProxyChecks.statistics(diagnosis, "Unknown command", "10.0.0.2:5432");
         assertThat(diagnosis.count(Diagnosis.Grade.FAIL)).isEqualTo(3);
         assertThat(diagnosis.text())
-                .contains("writes go to 10.0.0.1:5432, the leader is 10.0.0.2:5432");
+                .contains("writes go to 10.0.0.1:5432, but the leader is 10.0.0.2:5432");
     }
 
     @Test
@@ -294,12 +300,12 @@ class DoctorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 1, true, WARN, have three nodes",
-        "2, 2, true, WARN, have three nodes",
-        "3, 2, true, WARN, bring the others back",
-        "3, 3, true, OK, tolerates the failure of one voter",
-        "5, 4, true, OK, tolerates the failure of one voter",
-        "1, 1, false, WARN, run three members of etcd"
+        "1, 1, true, WARN, run three nodes",
+        "2, 2, true, WARN, run three nodes",
+        "3, 2, true, WARN, start the unreachable etcd members",
+        "3, 3, true, OK, the failure of one is tolerated",
+        "5, 4, true, OK, the failure of one is tolerated",
+        "1, 1, false, WARN, run three etcd members"
     })
     void anEtcdThatOneMoreDeathWouldSilenceIsAWarning(
             int voters, int answering, boolean ofNodes, String grade, String words) {
@@ -326,7 +332,7 @@ class DoctorTest {
         "2026-02-28T14:00:00Z, it was the leader until 2026-02-28T14:00:00Z"
     })
     void theEndOfTheNewestTermIsReportedForAnAbsentLeader(@Nullable String until, String text) {
-        new MemberChecks("demo", diagnosis)
+        new MemberChecks(diagnosis)
                 .absent(
                         ClusterViews.view(null, ClusterViews.member("b", MemberRole.REPLICA)),
                         List.of(led("d", 3, "2026-02-28T13:00:00Z", until)),

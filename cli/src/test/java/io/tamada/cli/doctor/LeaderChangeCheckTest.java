@@ -12,9 +12,11 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.JsonBody;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Instant;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 
 class LeaderChangeCheckTest {
 
@@ -25,9 +27,7 @@ class LeaderChangeCheckTest {
 
     private MemberChecks checks(ClusterView view) {
         return new MemberChecks(
-                "demo",
-                diagnosis,
-                new LeaderChangeDetector(view, LeaderChange.Evidence.none(0)).detect());
+                diagnosis, new LeaderChangeDetector(view, LeaderChange.Evidence.none(0)).detect());
     }
 
     @Test
@@ -39,7 +39,7 @@ class LeaderChangeCheckTest {
                         "FAIL  leader: failover in progress",
                         "b takes over",
                         "do not start a manual failover")
-                .doesNotContain("nobody");
+                .doesNotContain("the cluster has no leader", "no standby is known");
     }
 
     @Test

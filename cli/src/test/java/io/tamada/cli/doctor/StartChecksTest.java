@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.command.MemberApi.MemberApiResponse;
 import io.tamada.features.api.Diagnosis;
+
 import org.junit.jupiter.api.Test;
 
 class StartChecksTest {
@@ -22,6 +23,6 @@ class StartChecksTest {
                         "OK    a, next start: the trial start found no problem",
                         "FAIL  b, next start: PostgreSQL would not start: bad key; fix this before the server stops",
                         "WARN  c, next start: not checked: disk full",
-                        "WARN  d, next start: not checked: no auth header received; run doctor on a member, or with the credentials of the REST API");
+                        "WARN  d, next start: not checked: no auth header received; run tamada doctor on a node, or with the credentials of the REST API");
     }
 }

@@ -7,11 +7,13 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
 
 class EtcdVotesTest {
 
@@ -46,11 +48,11 @@ class EtcdVotesTest {
     @Test
     void nodesWithFewerThanThreeVotesSayThatOneDeathEndsTheCluster() {
         assertThat(ofNodes(1, 1, 0).whyNoFailureTolerated(TWO))
-                .isEqualTo("1 member votes in etcd, and three votes are needed");
+                .isEqualTo("etcd has 1 voting member, and three are needed");
         assertThat(ofNodes(2, 0, 0).whyNoFailureTolerated(TWO))
-                .startsWith("2 members vote in etcd");
+                .startsWith("etcd has 2 voting members");
         assertThat(ofNodes(3, 0, 1).whyNoFailureTolerated(TWO))
-                .isEqualTo("2 of 3 voters in etcd answer");
+                .isEqualTo("2 of 3 voting etcd members are reachable");
     }
 
     @Test
@@ -61,7 +63,7 @@ class EtcdVotesTest {
                         ClusterViews.member("a", MemberRole.PRIMARY),
                         ClusterViews.member("b", MemberRole.UNINITIALIZED));
         assertThat(ofNodes(3, 1, 0).whyNoFailureTolerated(copying))
-                .isEqualTo("no standby streams yet");
+                .isEqualTo("no standby is streaming yet");
         assertThat(ofNodes(3, 1, 0).whyNoFailureTolerated(TWO)).isEmpty();
     }
 

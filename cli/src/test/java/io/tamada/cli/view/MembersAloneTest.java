@@ -3,7 +3,18 @@ package io.tamada.cli.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+
 import io.tamada.cli.CommandLines;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import picocli.CommandLine;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,13 +24,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /// Commands on a node from which no etcd is to be had.
 @Tag("slow")
@@ -126,7 +130,7 @@ class MembersAloneTest {
         assertThat(out.toString())
                 .startsWith("etcd does not answer: ")
                 .contains(
-                        "What follows is from the members that answer",
+                        "The following information comes from the reachable members",
                         "a leads demo since 2026-03-01T11:00:01Z, on timeline 2.",
                         "S120: the store does not answer, since 2026-03-01T12:00:00.123Z",
                         "etcd does not answer it: refused",

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.ChangedSetting;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 
 class ShowConfigCommandTest {
 
@@ -28,8 +30,8 @@ class ShowConfigCommandTest {
                         "pause: none -> true",
                         "slots.a: {} -> none",
                         "and 3 more");
-        assertThat(lines()).containsExactly("a secret, which is not shown");
-        assertThat(lines(new ChangedSetting("", null, null))).containsExactly("what is not known");
+        assertThat(lines()).containsExactly("a secret setting, which is not shown");
+        assertThat(lines(new ChangedSetting("", null, null))).containsExactly("unknown change");
     }
 
     @Test
