@@ -11,26 +11,34 @@ import io.tamada.node.DepartureFiles;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.Privileges;
 import io.tamada.platform.runtime.UncaughtFailure;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
 
 /// Runs one agent in the foreground.
 @Command(
         name = "agent",
-        description = "Run one agent in the foreground; without a file, from PATRONI_* variables.",
-        footer = {"", "Example: tamada agent /etc/patroni/config.yml"})
+        description = {
+            "Run an agent in the foreground.",
+            "The agent starts and manages the PostgreSQL server of one member. PATRONI_* environment variables override the configuration file."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada agent /etc/tamada/tamada.yml"})
 final class AgentCommand implements Callable<Integer> {
 
     @Parameters(
             arity = "0..1",
             paramLabel = "CONFIG.yml",
-            description = "A Patroni YAML file or a directory of them.")
+            description =
+                    "Configuration file in Patroni's YAML format, or a directory of such files. Default: read only the PATRONI_* variables.")
     private @Nullable Path file;
 
     @Override
@@ -38,9 +46,9 @@ final class AgentCommand implements Callable<Integer> {
         return run(file);
     }
 
-    /// Reads the settings, gives up root's rights, starts the log, and runs the agent.
+    /// Reads the settings, drops root privileges, starts the log, and runs the agent.
     ///
-    /// @param file null to read the environment alone.
+    /// @param file the configuration file, or null to read only the environment.
     public static int run(@Nullable Path file) {
         SettingsResult result = read(file);
         return switch (result) {
@@ -78,7 +86,8 @@ final class AgentCommand implements Callable<Integer> {
             Logger log = LoggerFactory.getLogger(AgentCommand.class);
             loaded.warnings().forEach(log::warn);
             if (privileges instanceof Privileges.Dropped(var owner)) {
-                log.info("started as root, running as {} from here on", owner.name());
+                log.info(
+                        "started as root; dropped privileges and running as user {}", owner.name());
             }
             TamadaSettings.Node node = settings.tamada().node();
             return node == null

@@ -30,83 +30,104 @@ import io.tamada.cli.view.ListCommand;
 import io.tamada.cli.view.MembershipCommand;
 import io.tamada.cli.view.ShowConfigCommand;
 import io.tamada.cli.view.TopologyCommand;
+import io.tamada.command.CommandGroup;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.RootCommand;
 import io.tamada.features.api.InstalledFeatures;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+
 import picocli.CommandLine;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/// All commands by name.
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// Assembles the command line from the built-in commands and those of the features.
 public final class CommandLines {
 
-    /// The commands that do not belong to a feature, in the order of `help`. A command is a
-    /// `Callable<Integer>` with picocli's `@Command`; what it returns is the exit code.
-    private static List<Class<?>> commands() {
-        return List.of(
-                DemoCommand.class,
-                SetupCommand.class,
-                JoinCommand.class,
-                CaCertificateCommand.class,
-                AgentCommand.class,
-                NodeCommand.class,
-                LeaveCommand.class,
-                RecoverEtcdCommand.class,
-                ValidateConfigCommand.class,
-                GenerateConfigCommand.class,
-                HaproxyConfigCommand.class,
-                LocationApiCommand.class,
-                ListCommand.class,
-                TopologyCommand.class,
-                HistoryCommand.class,
-                ReportCommand.class,
-                DoctorCommand.class,
-                MembershipCommand.class,
-                ShowConfigCommand.class,
-                EditConfigCommand.class,
-                QueryCommand.class,
-                DsnCommand.class,
-                FlushCommand.class,
-                RemoveCommand.class,
-                ClusterRoleCommand.Demote.class,
-                ClusterRoleCommand.Promote.class,
-                LeaderCommand.SwitchoverCommand.class,
-                LeaderCommand.FailoverCommand.class,
-                PauseCommand.On.class,
-                PauseCommand.Off.class,
-                RestartCommand.class,
-                RestartAgentCommand.class,
-                DrillCommand.class,
-                ReloadCommand.class,
-                ReinitCommand.class);
+    /// Returns the built-in commands of a group, in the order in which `tamada --help` lists them.
+    ///
+    /// To add a command, add its class to one of these lists, and regenerate the reference page
+    /// with `./tamada test CommandsDocumentTest -Dtamada.commands.write=true`. A command is a
+    /// `Callable<Integer>` with picocli's `@Command`, and returns the exit code. The command of a
+    /// feature is not listed here: it selects its group with [HelpGroup].
+    private static List<Class<?>> builtIn(CommandGroup group) {
+        return switch (group) {
+            case SET_UP ->
+                    List.of(
+                            DemoCommand.class,
+                            SetupCommand.class,
+                            JoinCommand.class,
+                            CaCertificateCommand.class,
+                            GenerateConfigCommand.class,
+                            HaproxyConfigCommand.class);
+            case INSPECT ->
+                    List.of(
+                            ListCommand.class,
+                            TopologyCommand.class,
+                            HistoryCommand.class,
+                            DsnCommand.class,
+                            QueryCommand.class);
+            case DIAGNOSE -> List.of(DoctorCommand.class, ReportCommand.class);
+            case MAINTAIN ->
+                    List.of(
+                            LeaderCommand.SwitchoverCommand.class,
+                            LeaderCommand.FailoverCommand.class,
+                            RestartCommand.class,
+                            FlushCommand.class,
+                            PauseCommand.On.class,
+                            PauseCommand.Off.class,
+                            DrillCommand.class);
+            case CONFIGURE ->
+                    List.of(
+                            ShowConfigCommand.class,
+                            EditConfigCommand.class,
+                            ValidateConfigCommand.class,
+                            ReloadCommand.class,
+                            ClusterRoleCommand.Demote.class,
+                            ClusterRoleCommand.Promote.class);
+            case NODES ->
+                    List.of(
+                            AgentCommand.class,
+                            NodeCommand.class,
+                            RestartAgentCommand.class,
+                            MembershipCommand.class,
+                            ReinitCommand.class,
+                            LeaveCommand.class,
+                            RecoverEtcdCommand.class,
+                            RemoveCommand.class);
+            case OTHER ->
+                    List.of(
+                            LocationApiCommand.class,
+                            GenerateCompletionCommand.class,
+                            VersionCommand.class,
+                            HelpCommand.class);
+        };
     }
 
     private static final Set<String> MAY_BE_EMPTY = Set.of("--delimiter", "--reason");
 
     private CommandLines() {}
 
-    /// Every command has `-h`, whether or not it says so itself.
-    private static void explain(CommandLine command) {
-        if (!command.getCommandSpec().mixinStandardHelpOptions()
-                && !(command.getCommandSpec().userObject() instanceof HelpCommand)) {
-            command.getCommandSpec().mixinStandardHelpOptions(true);
-        }
-        command.getCommandSpec().version("tamada " + Version.text());
-    }
-
     public static CommandLine all() {
         CommandLine line = new CommandLine(new RootCommand());
-        commands().forEach(line::addSubcommand);
+        for (CommandGroup group : CommandGroup.values()) {
+            builtIn(group).forEach(line::addSubcommand);
+        }
         InstalledFeatures.providers()
                 .forEach(feature -> feature.commands().forEach(line::addSubcommand));
-        List.of(GenerateCompletionCommand.class, VersionCommand.class, HelpCommand.class)
-                .forEach(line::addSubcommand);
-        line.getSubcommands().values().forEach(CommandLines::explain);
+        addStandardOptions(line);
+        describeHelp(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // A password, a reason or a path may start with @; it does not name a file of arguments.
         line.setExpandAtFiles(false);
@@ -116,19 +137,83 @@ public final class CommandLines {
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
+                    for (ParseResult one = given; one != null; one = one.subcommand()) {
+                        MemberArgumentAlias.apply(one);
+                    }
                     return new CommandLine.RunLast().execute(given);
                 });
         return line;
     }
 
-    /// An empty value is a script's variable that was never set. To go on as if nothing had been
-    /// said could do now what was meant for the night, or to all what was meant for one.
+    /// Adds the options that a command and its subcommands have without declaring them.
+    private static void addStandardOptions(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        if (!spec.mixinStandardHelpOptions() && !spec.helpCommand()) {
+            spec.mixinStandardHelpOptions(true);
+        }
+        spec.version("tamada " + Version.text());
+        MemberArgumentAlias.addTo(spec);
+        command.getSubcommands().values().forEach(CommandLines::addStandardOptions);
+    }
+
+    /// Groups the list of commands, and describes picocli's `help` like the other commands.
+    private static void describeHelp(CommandLine root) {
+        root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        root.getHelpSectionMap()
+                .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedCommandList());
+        Objects.requireNonNull(root.getSubcommands().get("help"))
+                .getCommandSpec()
+                .usageMessage()
+                .header(new String[0])
+                .synopsisHeading("Usage: ")
+                .description("List the commands, or show the help of one command.")
+                .footerHeading("%nExamples:%n")
+                .footer("  tamada help", "  tamada help switchover");
+    }
+
+    /// Returns the visible commands by group. A group without commands is omitted.
+    static Map<CommandGroup, List<CommandLine>> groups(CommandLine root) {
+        Map<CommandGroup, List<CommandLine>> groups = new EnumMap<>(CommandGroup.class);
+        for (CommandLine command : visibleSubcommands(root)) {
+            groups.computeIfAbsent(groupOf(command), _ -> new ArrayList<>()).add(command);
+        }
+        return groups;
+    }
+
+    /// Returns each subcommand once, even if it has aliases.
+    static List<CommandLine> visibleSubcommands(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .distinct()
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
+                .toList();
+    }
+
+    /// Returns the command followed by all its visible subcommands, at any depth.
+    static List<CommandLine> withSubcommands(CommandLine command) {
+        List<CommandLine> all = new ArrayList<>(List.of(command));
+        visibleSubcommands(command).forEach(inner -> all.addAll(withSubcommands(inner)));
+        return all;
+    }
+
+    private static CommandGroup groupOf(CommandLine command) {
+        Class<?> type = command.getCommandSpec().userObject().getClass();
+        for (CommandGroup group : CommandGroup.values()) {
+            if (builtIn(group).contains(type)) {
+                return group;
+            }
+        }
+        HelpGroup selected = type.getAnnotation(HelpGroup.class);
+        return selected == null ? CommandGroup.OTHER : selected.value();
+    }
+
+    /// Rejects empty values, which usually come from an unset variable in a script. Ignoring such a
+    /// value could run a scheduled action immediately, or act on all members instead of one.
     private static void refuseEmpty(ParseResult given) {
         for (ParseResult one = given; one != null; one = one.subcommand()) {
             for (ArgSpec argument : one.matchedArgs()) {
-                boolean reported =
+                boolean needsValue =
                         argument.arity().max() > 0 && !MAY_BE_EMPTY.contains(name(argument));
-                if (reported
+                if (needsValue
                         && argument.originalStringValues().stream().anyMatch(String::isBlank)) {
                     throw new ParameterException(
                             one.commandSpec().commandLine(),
@@ -143,7 +228,7 @@ public final class CommandLines {
         return argument instanceof OptionSpec option ? option.longestName() : "argument";
     }
 
-    /// Runs one command line. Wrong usage is explained on standard error and gives exit code 2.
+    /// Runs one command line. A usage error is explained on standard error and gives exit code 2.
     public static int run(String... arguments) {
         CommandLine line = all();
         if (arguments.length == 0) {
@@ -153,18 +238,28 @@ public final class CommandLines {
         return line.execute(arguments);
     }
 
-    /// The help of every command under a heading of its own; the manual page is made of it.
+    /// Returns the help of every command, from which `packaging/manual` makes the man page. The
+    /// heading of a group starts with `# `, and that of a command with `## `.
     static String helpPages() {
         StringBuilder pages = new StringBuilder();
-        all().getSubcommands()
+        groups(all())
                 .forEach(
-                        (name, command) ->
-                                pages.append(
-                                        "## "
-                                                + name
-                                                + "\n"
-                                                + command.getUsageMessage(
-                                                        CommandLine.Help.Ansi.OFF)));
+                        (group, commands) -> {
+                            pages.append("# ")
+                                    .append(group.heading().toUpperCase(Locale.ROOT))
+                                    .append('\n');
+                            commands.stream()
+                                    .flatMap(command -> withSubcommands(command).stream())
+                                    .map(CommandLines::helpPage)
+                                    .forEach(pages::append);
+                        });
         return pages.toString();
+    }
+
+    private static String helpPage(CommandLine command) {
+        return "## %s\n%s"
+                .formatted(
+                        command.getCommandSpec().qualifiedName(),
+                        command.getUsageMessage(CommandLine.Help.Ansi.OFF));
     }
 }

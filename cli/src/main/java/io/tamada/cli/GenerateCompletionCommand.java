@@ -1,17 +1,22 @@
 package io.tamada.cli;
 
-import java.util.Iterator;
-import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Writes what a shell needs to complete commands and options.
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/// Prints the script with which a shell completes commands and options.
 @Command(
         name = "generate-completion",
-        description = "Print a script with which bash or zsh completes commands and options.",
-        footer = {"", "Example: eval \"$(tamada generate-completion bash)\""})
+        description = {
+            "Print a completion script for bash or zsh.",
+            "For bash, evaluate the output in ~/.bashrc. For zsh, save it as the file _tamada in a directory of $fpath."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada generate-completion bash", "  tamada generate-completion zsh"})
 final class GenerateCompletionCommand implements Callable<Integer> {
 
     private static final String PROGRAM = "tamada";
@@ -31,7 +36,7 @@ final class GenerateCompletionCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "bash|zsh",
             completionCandidates = ShellNames.class,
-            description = "For which shell.")
+            description = "Shell for which the script is generated.")
     private Shell shell = Shell.BASH;
 
     @Override
@@ -40,8 +45,8 @@ final class GenerateCompletionCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// zsh reads bash's completions when it is told to. `compopt` it does not have, and would say
-    /// so at each press of the key.
+    /// zsh can run bash completions through `bashcompinit`. It lacks `compopt`, so the script
+    /// defines a stub, without which every completion would print an error.
     static String script(Shell shell) {
         String bash = AutoComplete.bash(PROGRAM, CommandLines.all());
         return switch (shell) {

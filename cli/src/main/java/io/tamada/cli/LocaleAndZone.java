@@ -8,15 +8,15 @@ import java.util.Locale;
 import java.util.TimeZone;
 import java.util.function.Predicate;
 
-/// Takes out of the user's surroundings what must not reach machines: files, commands and SQL are
-/// written in ASCII digits whatever the language, and every server knows the time zone.
+/// Makes the process independent of the user's locale and time zone name. Files, commands and SQL
+/// must use ASCII digits in every language, and every server must know the time zone.
 final class LocaleAndZone {
 
     private static final Path ZONES = Path.of("/usr/share/zoneinfo");
 
     private LocaleAndZone() {}
 
-    /// Before anything else is loaded.
+    /// This must run before any other class is loaded.
     static void settle() {
         Locale.setDefault(Locale.ROOT);
         String name = TimeZone.getDefault().getID();
@@ -26,11 +26,11 @@ final class LocaleAndZone {
         }
     }
 
-    /// The driver tells each server the name of our zone, and a server that does not know it lets
-    /// nobody in. Java has all the old names (`Asia/Calcutta`), Debian's servers have the new ones
-    /// (`Asia/Kolkata`) unless somebody installs tzdata-legacy.
+    /// The JDBC driver sends the name of the time zone to the server, which rejects the connection
+    /// if it does not know the name. Java has all the old names (`Asia/Calcutta`), but Debian has
+    /// only the new ones (`Asia/Kolkata`) unless tzdata-legacy is installed.
     ///
-    /// @return the name itself, unless only another one of the same rules is known.
+    /// @return the name itself or, if it is unknown, a known name of a zone with the same rules.
     static String knownZone(String name, Predicate<String> isKnown) {
         if (isKnown.test(name)) {
             return name;

@@ -2,12 +2,13 @@ package io.tamada.cli;
 
 import io.tamada.agent.Wiring;
 import io.tamada.node.NodeProcess;
+
 import java.nio.file.Path;
 
 /// The entry point.
 ///
-/// `agent [CONFIG.yml]` and `node` are taken apart by hand: an agent that restarts after a crash
-/// should answer soon, and loading a command line library costs a tenth of a second.
+/// `agent [CONFIG.yml]` and `node` are parsed by hand, because loading picocli takes a tenth of a
+/// second, and an agent that restarts after a crash should respond as soon as possible.
 public final class Main {
 
     private Main() {}

@@ -2,20 +2,30 @@ package io.tamada.cli;
 
 import io.tamada.command.ExitCodes;
 import io.tamada.config.SettingsResult;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Reads a configuration as the agent would, environment included, and reports what it thinks.
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+
+/// Reads a configuration as the agent would, including the environment, and reports its errors.
 @Command(
         name = "validate-config",
-        description = "Read a configuration and report every mistake in it.",
-        footer = {"", "Example: tamada validate-config /etc/patroni/config.yml"})
+        description = {
+            "Check a configuration file and report every error.",
+            "The file is read as the agent would read it, including the PATRONI_* environment variables. The exit code is 2 if the configuration is invalid."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada validate-config /etc/tamada/tamada.yml"})
 final class ValidateConfigCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "CONFIG.yml", description = "A Patroni YAML file or a directory.")
+    @Parameters(
+            paramLabel = "CONFIG.yml",
+            description =
+                    "Configuration file in Patroni's YAML format, or a directory of such files.")
     private @Nullable Path file;
 
     @Override

@@ -2,42 +2,63 @@ package io.tamada.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
-import java.util.ArrayList;
-import java.util.List;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Prints the version of Tamada and of the Java runtime under it, and those of running members.
+import java.util.ArrayList;
+import java.util.List;
+
+/// Prints the versions of Tamada and of its Java runtime, and those of running members.
 @Command(
         name = "version",
-        description = "Show the version, and those that the members of a cluster run.",
-        footer = {"", "Example: tamada -c CONFIG.yml version CLUSTER"})
+        description = {
+            "Show the version of this program and of the members.",
+            "The members are queried only if you name a cluster, or use --all or --member."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada version", "  tamada version --all", "  tamada version --member db2"})
 final class VersionCommand extends DcsCommand {
 
     @Parameters(
             arity = "0..*",
-            paramLabel = "CLUSTER [MEMBER...]",
-            description = "Whose members are asked, and which; default: all of them.")
+            paramLabel = "[CLUSTER [MEMBER...]]",
+            hideParamSyntax = true,
+            description =
+                    "Name of the cluster, and the members to query. Default: scope in the configuration file, and all members.")
     private List<String> arguments = new ArrayList<>();
+
+    @Option(
+            names = {"--all"},
+            description = "Query the members, without having to name the cluster.")
+    private boolean all;
+
+    @Mixin private MemberOption memberOption = new MemberOption();
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         print("tamada " + Version.text() + " (Java " + Runtime.version() + ")\n");
-        if (arguments.isEmpty()) {
+        if (arguments.isEmpty() && !all && !memberOption.isGiven()) {
             return;
         }
         print("\n");
         DcsSettings settings = store.settings();
         MemberApi api = new MemberApi(settings);
-        List<String> wanted = arguments.subList(1, arguments.size());
-        var view = DcsOptions.read(settings, arguments.getFirst()).view();
+        String scope =
+                DcsOptions.scope(arguments.isEmpty() ? null : arguments.getFirst(), settings);
+        var view = DcsOptions.read(settings, scope).view();
+        List<String> wanted = memberOption.selected(arguments, view);
         for (Member member : RoleChoice.ANY.among(view)) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {
                 print(member.name() + ": " + reportedVersion(api.get(member, "/patroni")) + "\n");
@@ -51,7 +72,7 @@ final class VersionCommand extends DcsCommand {
         }
         ObjectNode status = answer.json();
         return status == null
-                ? "failed to get version: it answers " + answer.status() + " and no JSON"
+                ? "failed to get version: the response (HTTP " + answer.status() + ") is not JSON"
                 : versions(status);
     }
 

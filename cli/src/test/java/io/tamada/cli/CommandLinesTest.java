@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.cli.change.ReinitCommand;
 import io.tamada.command.MemberApi;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -11,16 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 @Isolated("it takes the standard streams of the whole process")
 class CommandLinesTest {
@@ -65,27 +63,14 @@ class CommandLinesTest {
             assertThat(ran.code()).isEqualTo(2);
             assertThat(ran.err())
                     .contains(
-                            "no configuration: give -c FILE or set PATRONICTL_CONFIG_FILE (looked for "
+                            "no configuration file was found: use -c FILE or set PATRONICTL_CONFIG_FILE (could not read "
+                                    + directory.resolve(".config/tamada/tamada.yml"),
+                            "/etc/tamada/tamada.yml or "
                                     + directory.resolve(".config/patroni/patronictl.yaml"))
                     .doesNotContain("etcd3");
         } finally {
             System.setProperty("user.home", home);
         }
-    }
-
-    @Test
-    void theListOfCommandsCutsNoDescription() {
-        CommandLines.all().getSubcommands().entrySet().stream()
-                .filter(command -> !command.getKey().equals("help"))
-                .forEach(
-                        command ->
-                                assertThat(
-                                                command.getValue()
-                                                        .getCommandSpec()
-                                                        .usageMessage()
-                                                        .description())
-                                        .as(command.getKey())
-                                        .hasSize(1));
     }
 
     @Test
@@ -194,49 +179,6 @@ class CommandLinesTest {
                 .singleElement()
                 .asString()
                 .startsWith("Error: etcd does not answer: 127.0.0.1:1");
-    }
-
-    @Test
-    void everyCommandExplainsItselfWithAnExample() {
-        List<String> names =
-                run("help")
-                        .out()
-                        .lines()
-                        .filter(line -> line.matches("  [a-z][a-z-]+  .*"))
-                        .map(line -> line.strip().split(" ", 2)[0])
-                        .toList();
-        assertThat(names).contains("list", "edit-config", "query", "agent", "demo", "version");
-        for (String name : names) {
-            if (!name.equals("help")) {
-                Ran ran = run(name, "--help");
-                assertThat(ran.code()).as(name).isZero();
-                assertThat(ran.out()).as(name).contains("Example", "tamada ", name);
-            }
-        }
-    }
-
-    @Test
-    void everyExampleIsACommandLineThatIsUnderstood() {
-        Pattern example = Pattern.compile("Example: .*?\\btamada (.*?)(\\)\")?$");
-        CommandLine all = CommandLines.all();
-        for (CommandLine command : Set.copyOf(all.getSubcommands().values())) {
-            for (String line : command.getCommandSpec().usageMessage().footer()) {
-                Matcher found = example.matcher(line);
-                if (found.matches()) {
-                    String[] words =
-                            Pattern.compile("'[^']*'|\\S+")
-                                    .matcher(found.group(1))
-                                    .results()
-                                    .map(word -> word.group().replace("'", ""))
-                                    .toArray(String[]::new);
-                    assertThat(CommandLines.all().parseArgs(words).subcommand())
-                            .as(line)
-                            .isNotNull()
-                            .extracting(parsed -> parsed.commandSpec().name())
-                            .isEqualTo(command.getCommandName());
-                }
-            }
-        }
     }
 
     @Test

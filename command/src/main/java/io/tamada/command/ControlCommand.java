@@ -2,14 +2,18 @@ package io.tamada.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /// The base class of the commands that change something through the REST API of the members.
 public abstract class ControlCommand extends DcsCommand {
@@ -18,7 +22,7 @@ public abstract class ControlCommand extends DcsCommand {
 
     @Option(
             names = {"--force"},
-            description = "Ask nothing.")
+            description = "Do not prompt for confirmation or for missing values.")
     protected boolean force;
 
     /// The cluster that a command acts on, and the client for its members.
@@ -71,9 +75,31 @@ public abstract class ControlCommand extends DcsCommand {
         String scope = DcsOptions.scope(named, settings);
         ClusterView view = readCluster(settings, scope);
         if (view.members().isEmpty()) {
-            throw new DcsOptions.CommandException(1, scope + " cluster doesn't have any members");
+            throw new DcsOptions.CommandException(
+                    1, scope + " cluster doesn't have any members" + memberHint(settings, scope));
         }
         return new ClusterContext(scope, settings, new MemberApi(settings), view);
+    }
+
+    /// Returns the option with which this command selects a member, or null if it has none.
+    protected @Nullable String memberOptionName() {
+        return null;
+    }
+
+    /// Returns a hint if the supposed cluster name is the name of a member of the configured
+    /// cluster, and otherwise an empty string.
+    private String memberHint(DcsSettings settings, String name)
+            throws DcsOptions.CommandException {
+        String option = memberOptionName();
+        String configured = settings.scope();
+        if (option == null
+                || configured == null
+                || configured.equals(name)
+                || readCluster(settings, configured).member(name) == null) {
+            return "";
+        }
+        return "\nThe first argument is the name of a cluster, but %s is a member of cluster %s. To select that member, use %s %s"
+                .formatted(name, configured, option, name);
     }
 
     protected void showTopology(ClusterContext place) throws DcsOptions.CommandException {

@@ -10,6 +10,11 @@ import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,8 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /// The options that locate the cluster, shared by all commands that read the DCS.
 public final class DcsOptions {
@@ -32,19 +35,19 @@ public final class DcsOptions {
             names = {"-c", "--config-file"},
             paramLabel = "FILE",
             description =
-                    "An agent's YAML file or patronictl's; default: $PATRONICTL_CONFIG_FILE, then"
-                            + " that of `tamada setup`, then ~/.config/patroni/patronictl.yaml.")
+                    "Configuration file of an agent or of patronictl. Default: $PATRONICTL_CONFIG_FILE, then the file that tamada setup wrote, then patronictl's default file.")
     private @Nullable Path file;
 
     @Option(
             names = {"-d", "--dcs-url", "--dcs"},
             paramLabel = "HOST:PORT",
-            description = "etcd, in the place of what the file says; default: $DCS_URL.")
+            description =
+                    "Address of etcd, which overrides the configuration file. Default: $DCS_URL.")
     private @Nullable String store;
 
     @Option(
             names = {"-k", "--insecure"},
-            description = "Do not check the certificates of the members' API.")
+            description = "Do not verify the TLS certificates of the members' REST API.")
     private boolean insecure;
 
     /// Aborts the command with an error message and an exit code.
@@ -109,8 +112,8 @@ public final class DcsOptions {
                     throw new CommandException(
                             ExitCodes.BAD_CONFIGURATION,
                             hasNothing(errors)
-                                    ? "no configuration: give -c FILE or set PATRONICTL_CONFIG_FILE"
-                                            + " (looked for %s)".formatted(usual())
+                                    ? "no configuration file was found: use -c FILE or set PATRONICTL_CONFIG_FILE (could not read %s, %s or %s)"
+                                            .formatted(usersFile(), MACHINES_FILE, usual())
                                     : String.join("\n", errors));
         };
     }
@@ -159,7 +162,7 @@ public final class DcsOptions {
             case null ->
                     throw new CommandException(
                             ExitCodes.BAD_CONFIGURATION,
-                            "found no agent's configuration, expected -c FILE");
+                            "this command needs the configuration file of an agent: run it on a node, or use -c FILE");
         };
     }
 

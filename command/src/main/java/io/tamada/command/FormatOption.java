@@ -7,10 +7,11 @@ public final class FormatOption {
 
     @Option(
             names = {"-f", "--format"},
+            paramLabel = "FORMAT",
             defaultValue = "pretty",
             converter = OutputFormat.FormatConverter.class,
             completionCandidates = OutputFormat.FormatCandidates.class,
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private OutputFormat format = OutputFormat.PRETTY;
 
     public OutputFormat format() {

@@ -8,6 +8,7 @@ import picocli.CommandLine.Mixin;
         name = "tamada",
         description = "A high-availability agent for PostgreSQL.",
         synopsisSubcommandLabel = "COMMAND",
+        footer = {"", "Run 'tamada help COMMAND' for the options and examples of a command."},
         mixinStandardHelpOptions = true)
 public final class RootCommand {
     @Mixin public final DcsOptions options = new DcsOptions();

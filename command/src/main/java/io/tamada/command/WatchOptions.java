@@ -1,9 +1,12 @@
 package io.tamada.command;
 
 import io.tamada.platform.os.StandardOutput;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Option;
+
+import java.time.Duration;
 
 /// The options of a command that repeats its output periodically.
 public final class WatchOptions {
@@ -13,14 +16,15 @@ public final class WatchOptions {
 
     @Option(
             names = {"-W"},
-            description = "Print anew every 2 seconds.")
+            description = "Repeat the output every 2 seconds.")
     private boolean usual;
 
     @Option(
             names = {"-w", "--watch"},
             paramLabel = "TIME",
             converter = TimeOption.class,
-            description = "Print anew in these intervals, such as 5 or 1min.")
+            description =
+                    "Repeat the output at this interval, such as 5s or 1min. Default: print once.")
     private @Nullable Duration interval;
 
     private double pause() {

@@ -9,29 +9,35 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// Lets a whole cluster follow another one, or stand alone again.
+/// Turns a cluster into a standby cluster, or promotes a standby cluster.
 public abstract class ClusterRoleCommand extends ControlCommand {
 
     private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     private final String verb;
     private final MemberRole wanted;
 
-    /// @param verb without its last letter.
-    /// @param wanted the leader's role when it is done.
+    /// @param verb the verb for messages, without its final `e`.
+    /// @param wanted the role of the leader after the change.
     ClusterRoleCommand(String verb, MemberRole wanted) {
         this.verb = verb;
         this.wanted = wanted;
@@ -39,35 +45,37 @@ public abstract class ClusterRoleCommand extends ControlCommand {
 
     @Command(
             name = "demote-cluster",
-            description = "Let the cluster follow a server of another one, as a standby cluster.",
-            footer = {
-                "",
-                "Example: tamada -c CONFIG.yml demote-cluster --host 10.1.0.9 --port 5432 --force"
-            })
+            description = {
+                "Turn the cluster into a standby cluster.",
+                "The cluster becomes read-only and replicates from a remote server or a WAL archive. At least one of --host, --port and --restore-command is required."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada demote-cluster --host 198.51.100.11 --port 5432"})
     public static final class Demote extends ClusterRoleCommand {
 
         @Option(
                 names = {"--host"},
                 paramLabel = "HOST",
-                description = "The server to follow.")
+                description = "Host of the remote server to replicate from.")
         private @Nullable String host;
 
         @Option(
                 names = {"--port"},
                 paramLabel = "PORT",
-                description = "Its port.")
+                description = "Port of the remote server to replicate from. Default: 5432.")
         private @Nullable Integer port;
 
         @Option(
                 names = {"--restore-command"},
                 paramLabel = "COMMAND",
-                description = "How WAL is fetched from an archive.")
+                description =
+                        "Shell command that fetches WAL from an archive, like PostgreSQL's restore_command. Default: none.")
         private @Nullable String restoreCommand;
 
         @Option(
                 names = {"--primary-slot-name"},
                 paramLabel = "SLOT",
-                description = "The slot to stream from.")
+                description = "Replication slot to use on the remote server. Default: none.")
         private @Nullable String slot;
 
         Demote() {
@@ -92,8 +100,12 @@ public abstract class ClusterRoleCommand extends ControlCommand {
 
     @Command(
             name = "promote-cluster",
-            description = "Let a standby cluster stand alone, with a primary of its own.",
-            footer = {"", "Example: tamada -c CONFIG.yml promote-cluster --force"})
+            description = {
+                "Promote a standby cluster, so that it accepts writes.",
+                "The cluster stops replicating from the remote server, and its standby leader becomes a primary."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada promote-cluster"})
     public static final class Promote extends ClusterRoleCommand {
 
         Promote() {
@@ -106,7 +118,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
         }
     }
 
-    /// @param standby what becomes of `standby_cluster`; null takes it away.
+    /// @param standby the new value of `standby_cluster`, or null to remove it.
     void change(DcsOptions store, @Nullable Map<String, ?> standby)
             throws DcsOptions.CommandException {
         ClusterContext place = place(store, scope);
@@ -158,7 +170,7 @@ public abstract class ClusterRoleCommand extends ControlCommand {
                         + " min");
     }
 
-    /// The leader does what it should, and the one that led before is back.
+    /// Whether the leader has the wanted role and, after a demotion, the former leader runs again.
     static boolean isDone(ClusterView view, Member before, MemberRole wanted) {
         Member leader = view.leaderMember();
         if (leader == null || leader.role() != wanted || leader.state() != MemberState.RUNNING) {

@@ -4,19 +4,22 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.config.YamlDocument;
 import io.tamada.config.YamlText;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/// Changes of a dynamic configuration, as options or a file ask for them.
+/// Applies the changes that options or a file describe to a dynamic configuration.
 final class ConfigEdit {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -24,9 +27,9 @@ final class ConfigEdit {
 
     private ConfigEdit() {}
 
-    /// A YAML text as the document that it stands for.
+    /// Parses a YAML text into a JSON object.
     ///
-    /// @param source what errors call the text.
+    /// @param source the name of the text in error messages.
     static ObjectNode read(String yaml, String source) throws DcsOptions.CommandException {
         JsonNode node = node(yaml, source);
         if (node instanceof ObjectNode object) {
@@ -46,7 +49,7 @@ final class ConfigEdit {
         };
     }
 
-    /// By way of its text, so that the same number is the same node wherever it came from.
+    /// Converts through JSON text, so that equal numbers become equal nodes whatever their source.
     private static JsonNode asStored(@Nullable Object value) {
         try {
             ObjectNode wrapped = JsonBody.parse("{\"v\":" + MAPPER.writeValueAsString(value) + "}");
@@ -56,18 +59,18 @@ final class ConfigEdit {
         } catch (JsonProcessingException impossible) {
             throw new IllegalStateException(impossible);
         }
-        throw new IllegalStateException("a written value reads back");
+        throw new IllegalStateException("serialized JSON could not be parsed again");
     }
 
-    /// The document with another laid over it; null takes a setting away.
+    /// Returns the document with the patch merged into it. A null value removes a setting.
     static ObjectNode merged(ObjectNode document, ObjectNode patch) {
         ObjectNode merged = document.deepCopy();
         ConfigPatch.apply(merged, patch);
         return merged;
     }
 
-    /// The document with each `path=value` set. A path has dots; what follows
-    /// `postgresql.parameters` is one name, because the names of parameters have dots, too.
+    /// Returns the document with each `path=value` applied. Dots separate the parts of a path,
+    /// except after `postgresql.parameters`, because parameter names can contain dots.
     static ObjectNode set(ObjectNode document, List<String> pairs)
             throws DcsOptions.CommandException {
         ObjectNode changed = document.deepCopy();
@@ -89,7 +92,7 @@ final class ConfigEdit {
         return changed;
     }
 
-    /// A mapping that is left without a setting goes, too.
+    /// A mapping that becomes empty is removed too.
     private static void set(ObjectNode at, List<String> path, JsonNode value) {
         String key = path.getFirst();
         if (path.size() == 1) {
@@ -107,7 +110,7 @@ final class ConfigEdit {
         }
     }
 
-    /// As `show-config` shows it.
+    /// Formats the document as `show-config` does.
     static String text(ObjectNode document) {
         return YamlText.block(plain(document));
     }

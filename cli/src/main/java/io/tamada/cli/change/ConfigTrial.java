@@ -10,6 +10,9 @@ import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.control.ConfigCheck;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,21 +20,20 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/// Looks at a dynamic configuration as the agents' API does before it writes one, with the
-/// PostgreSQL of this machine where there is one.
+/// Validates a dynamic configuration as the REST API does before it stores one. If this machine
+/// runs PostgreSQL, the parameters are checked against that server.
 final class ConfigTrial {
 
-    /// @param errors what keeps it from being written.
-    /// @param notes what could not be looked at.
-    /// @param warnings what is written all the same.
+    /// @param errors the problems that prevent storing the configuration.
+    /// @param notes the checks that could not be made.
+    /// @param warnings the problems that do not prevent storing it.
     record TrialResult(List<String> errors, List<String> notes, List<String> warnings) {}
 
     private ConfigTrial() {}
 
-    /// @param before what is stored: what was wrong in it already is no mistake of this change.
-    /// @param agent the settings of an agent on this machine; null when the file is none's.
+    /// @param before the stored configuration, whose existing errors are not reported again.
+    /// @param agent the settings of the local agent, or null if the file is not an agent's.
     static TrialResult of(String before, String after, @Nullable AgentSettings agent) {
         SortedSet<String> notes = new TreeSet<>();
         List<String> errors = check(agent, notes).newErrors(before, after);
@@ -40,7 +42,8 @@ final class ConfigTrial {
 
     private static ConfigCheck check(@Nullable AgentSettings agent, SortedSet<String> notes) {
         if (agent == null) {
-            notes.add("parameters were not tried: the file given by -c is no agent's");
+            notes.add(
+                    "PostgreSQL parameters were not checked: the configuration file is not that of an agent");
             return json -> SettingsAsWritten.of(json).errors();
         }
         Path binDirectory =
@@ -50,7 +53,8 @@ final class ConfigTrial {
                 binDirectory == null ? null : SettingsMapping.postgres(() -> agent, binDirectory);
         boolean here = server != null && LocalParameters.isAvailable(server);
         if (!here) {
-            notes.add("parameters were not tried: no server that can be asked on this machine");
+            notes.add(
+                    "PostgreSQL parameters were not checked: no PostgreSQL server is available on this machine");
         }
         return new ServerConfigCheck(
                 () -> agent,
@@ -95,7 +99,7 @@ final class ConfigTrial {
         try {
             return question.query();
         } catch (IOException failure) {
-            notes.add("parameters were not tried: " + failure.getMessage());
+            notes.add("PostgreSQL parameters were not checked: " + failure.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -7,16 +7,18 @@ import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
-import java.util.Locale;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 
-/// What can be rehearsed, and when not.
+import java.util.Locale;
+import java.util.Objects;
+
+/// The kinds of drill, and the conditions under which each one is refused.
 enum Drill {
-    SWITCHOVER("hands the lead from %s to a standby"),
-    RESTART("restarts the server of %s"),
-    SERVER("kills the server of %s"),
-    NODE("kills the server of %s, and stops its agent until another member leads");
+    SWITCHOVER("switches over from %s to a standby"),
+    RESTART("restarts PostgreSQL on %s"),
+    SERVER("kills PostgreSQL on %s"),
+    NODE("kills PostgreSQL on %s, and suspends its agent until another member is the leader");
 
     private final String description;
 
@@ -32,7 +34,7 @@ enum Drill {
         return description.formatted(leader);
     }
 
-    /// Why it could hurt more than it has to; null when it would not.
+    /// Returns why the drill could cause more disruption than intended, or null if it is safe.
     ///
     /// @param here the member on whose machine the command runs.
     @Nullable String whyNot(ClusterView view, MemberName here, boolean acceptsLoss) {
@@ -42,15 +44,17 @@ enum Drill {
             return "the cluster has no primary";
         }
         if (config.pause() || view.failover() != null) {
-            return config.pause() ? "the cluster is paused" : "a switchover is asked for already";
+            return config.pause()
+                    ? "the cluster is paused"
+                    : "a switchover has already been requested";
         }
         for (Member member : view.members()) {
             String problem =
                     member.pendingRestart()
-                            ? "it waits for a restart, which the drill could bring about"
+                            ? "it has a pending restart, which the drill could trigger"
                             : MemberHealth.lagBytes(view, member)
                                             > config.maximumLagOnFailoverBytes()
-                                    ? "it is too far behind"
+                                    ? "its replication lag exceeds maximum_lag_on_failover"
                                     : MemberHealth.problem(view, member);
             if (problem != null) {
                 return member.name() + ": " + problem;
@@ -64,20 +68,20 @@ enum Drill {
                                                 && SyncRace.whyForbidden(
                                                                 member.name(), config, view)
                                                         == null)) {
-            return "nobody could take over";
+            return "no standby is eligible to become the leader";
         }
         if (this == SWITCHOVER || this == RESTART) {
             return null;
         }
         if (!leader.name().equals(here)) {
-            return "it kills processes, so it has to run on the machine of %s, with its file"
+            return "it kills processes, so it must run on the node of %s, with that member's configuration file"
                     .formatted(leader.name());
         }
         boolean mayLose =
                 (!config.synchronous().isOn() || view.sync() == null)
                         && (this == NODE || config.primaryStartTimeout().isZero());
         return mayLose && !acceptsLoss
-                ? "replication is asynchronous, so the last commits of applications could be lost; --accept-loss takes that risk"
+                ? "replication is asynchronous, so the last commits of applications could be lost; use --accept-loss to accept that risk"
                 : null;
     }
 }

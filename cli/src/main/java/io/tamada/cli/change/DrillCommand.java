@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
@@ -24,6 +25,13 @@ import io.tamada.postgres.drill.DrillWriter;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.control.TrialStartCheck;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,17 +45,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// Does something to the leader under writers of its own, and reports what they have noticed.
+/// Disrupts the leader while test clients write, and reports what these clients observed.
 @Command(
         name = "drill",
-        description =
-                "Rehearse a switchover, a restart, or the death of the leader's server or node. It really happens, to all clients.",
-        footer = {"", "Example: tamada drill switchover -c CONFIG.yml"})
+        description = {
+            "Rehearse a switchover, a restart or a failure.",
+            "The disruption is real and affects all clients. Test clients write during the drill, and a report shows the interruption, the failed transactions and the lost rows. Run the command on a node; the drills server and node must run on the leader's node."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada drill switchover",
+            "  tamada drill node --accept-loss --output drill.md"
+        })
 public final class DrillCommand extends ControlCommand {
 
     private static final Duration FIRST_WRITES = Duration.ofSeconds(15);
@@ -57,19 +67,22 @@ public final class DrillCommand extends ControlCommand {
 
     @Parameters(
             arity = "0..1",
-            paramLabel = "WHAT",
-            description = "switchover (default), restart, server or node.")
+            paramLabel = "KIND",
+            description =
+                    "Kind of drill: switchover, restart (restarts the primary), server (kills the primary) or node (kills the primary and suspends its agent). Default: switchover.")
     private Drill drill = Drill.SWITCHOVER;
 
     @Option(
             names = "--accept-loss",
-            description = "Kill the leader of an asynchronous cluster, too.")
+            description =
+                    "Kill the primary even if replication is asynchronous, which can lose the last commits.")
     private boolean acceptsLoss;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "A new file for the report; default: tamada-drill-TIME.md.")
+            description =
+                    "File for the report, which must not exist yet. Default: tamada-drill-TIME.md in the current directory.")
     private @Nullable Path output;
 
     @Override
@@ -88,10 +101,10 @@ public final class DrillCommand extends ControlCommand {
                             + ", expected a new file in a directory that you may write to");
         }
         confirm(
-                "This drill %s. Applications notice it. Go on?"
+                "This drill %s. Applications will be interrupted. Continue?"
                         .formatted(drill.description(leader(place(store, null), agent).name())),
                 "Aborted drill");
-        // The answer may have taken its time.
+        // The cluster may have changed while the prompt was waiting.
         ClusterContext place = place(store, null);
         Member leader = leader(place, agent);
         List<Upstream> servers = addresses(place, Member::connUrl);
@@ -123,9 +136,11 @@ public final class DrillCommand extends ControlCommand {
                                     events(place, lastEvent));
             print(report);
             Files.writeString(file, report, StandardOpenOption.CREATE_NEW);
-            print("\nThis report is in " + file + "\n");
+            print("\nThis report was written to " + file + "\n");
             if (!whole) {
-                throw new CommandException(1, "not every member is back; `tamada why` says more");
+                throw new CommandException(
+                        1,
+                        "not every member has recovered from the drill; run tamada why for details");
             }
         } catch (IOException failure) {
             throw new CommandException(1, FileFailure.text(failure));
@@ -134,7 +149,7 @@ public final class DrillCommand extends ControlCommand {
         }
     }
 
-    /// Refuses where the drill could hurt.
+    /// Returns the leader, or refuses the drill if it is not safe.
     private Member leader(ClusterContext place, AgentSettings agent) throws CommandException {
         String whyNot = drill.whyNot(place.view(), agent.name(), acceptsLoss);
         if (whyNot != null) {
@@ -171,7 +186,7 @@ public final class DrillCommand extends ControlCommand {
         return leader;
     }
 
-    /// The leader's comes last: its pooler does not outlive its node.
+    /// The leader's address comes last, because its pooler fails together with its node.
     private static List<Upstream> addresses(ClusterContext place, Function<Member, String> url) {
         return place.everybody().reversed().stream()
                 .map(url)
@@ -179,7 +194,7 @@ public final class DrillCommand extends ControlCommand {
                 .toList();
     }
 
-    /// @return what the cluster has answered.
+    /// @return the result of the drill, as a line of the report.
     private String runDrill(
             ClusterContext place,
             Member leader,
@@ -188,7 +203,7 @@ public final class DrillCommand extends ControlCommand {
             throws CommandException, IOException, InterruptedException {
         if (drill == Drill.SERVER || drill == Drill.NODE) {
             kill(agent.postgresql().dataDirectory(), writers);
-            return "Writes go on.\n";
+            return "Writes have resumed.\n";
         }
         MemberApi.MemberApiResponse answer =
                 place.api()
@@ -214,12 +229,12 @@ public final class DrillCommand extends ControlCommand {
         if (agent == null || server.isEmpty()) {
             throw new CommandException(
                     1,
-                    "agent and server of "
+                    "cannot find the agent and PostgreSQL processes of "
                             + data
-                            + " cannot be seen: run the drill on their machine, as the owner of the data");
+                            + "; run the drill on their node, as the owner of the data directory");
         }
-        // The agent goes on whatever becomes of this command.
-        Runnable callOff = DelayedSignal.arm(agent.pid(), "CONT", TIMEOUT);
+        // The agent is resumed even if this command is killed.
+        Runnable cancelSignal = DelayedSignal.arm(agent.pid(), "CONT", TIMEOUT);
         try {
             if (drill == Drill.NODE) {
                 var _ = PosixKill.signal(agent.pid(), PosixKill.SIGSTOP);
@@ -228,7 +243,7 @@ public final class DrillCommand extends ControlCommand {
             awaitWrites(writers, TIMEOUT);
         } finally {
             var _ = PosixKill.signal(agent.pid(), PosixKill.SIGCONT);
-            callOff.run();
+            cancelSignal.run();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.cli.editor.Editor;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -12,6 +13,13 @@ import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.rest.control.JsonBody;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,62 +27,72 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Changes the dynamic configuration, by options, a file, or an editor.
 @Command(
         name = "edit-config",
-        description = "Edit the dynamic configuration; without options in $EDITOR.",
-        footer = {"", "Example: tamada -c /etc/patroni/config.yml edit-config -s ttl=20 --force"})
+        description = {
+            "Change the dynamic configuration of the cluster.",
+            "The dynamic configuration is stored in etcd and applies to all members. Without --set, --pg, --apply or --replace, the command opens it in $EDITOR. The change is shown and validated before it is stored."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada edit-config",
+            "  tamada edit-config --pg work_mem=8MB",
+            "  tamada edit-config --set synchronous_mode=true --force"
+        })
 public final class EditConfigCommand extends DcsCommand {
 
     private static final String YAML = "a YAML file";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Do not show what changes.")
+            description = "Do not show the changes.")
     private boolean quiet;
 
     @Option(
             names = {"-s", "--set"},
             paramLabel = "PATH=VALUE",
-            description = "Set one value, such as ttl=20; null or nothing takes it away.")
+            description =
+                    "Set one value, such as ttl=20. An empty value or null removes the setting. The option can be repeated.")
     private List<String> pairs = new ArrayList<>();
 
     @Option(
             names = {"-p", "--pg"},
             paramLabel = "NAME=VALUE",
-            description = "Set a parameter of PostgreSQL: -s postgresql.parameters.NAME=VALUE.")
+            description =
+                    "Set a PostgreSQL parameter. This is short for --set postgresql.parameters.NAME=VALUE. The option can be repeated.")
     private List<String> parameters = new ArrayList<>();
 
     @Option(
             names = {"--apply"},
             paramLabel = "FILE",
-            description = "Lay a YAML file over the configuration; - is standard input.")
+            description = "Merge a YAML file into the configuration. Use - for standard input.")
     private @Nullable String applied;
 
     @Option(
             names = {"--replace"},
             paramLabel = "FILE",
-            description = "Put a YAML file in its place; - is standard input.")
+            description =
+                    "Replace the whole configuration with a YAML file. Use - for standard input.")
     private @Nullable String replacement;
 
     @Option(
             names = {"--force"},
-            description = "Ask nothing.")
+            description = "Do not prompt for confirmation.")
     private boolean force;
 
-    /// What is to become of the configuration.
+    /// The new configuration.
     ///
-    /// @param text as the user wrote it.
-    /// @param file where it was edited; null when it was not.
+    /// @param text the YAML text as the user wrote it.
+    /// @param file the temporary file of the editor, or null if no editor was used.
     private record Edit(ObjectNode document, String text, @Nullable Path file) {}
 
     @Override
@@ -88,7 +106,8 @@ public final class EditConfigCommand extends DcsCommand {
         }
         ObjectNode before = JsonBody.parse(stored.json());
         if (before == null) {
-            throw new DcsOptions.CommandException(1, "the config key holds no JSON object");
+            throw new DcsOptions.CommandException(
+                    1, "the config key in etcd does not contain a JSON object");
         }
         Edit edit = edit(before, name);
         if (edit.document().equals(before)) {
@@ -218,7 +237,7 @@ public final class EditConfigCommand extends DcsCommand {
     }
 
     private static String kept(@Nullable Path file) {
-        return file == null ? "" : "\nWhat was edited is in " + file;
+        return file == null ? "" : "\nYour changes are saved in " + file;
     }
 
     private static void remove(@Nullable Path file) throws DcsOptions.CommandException {

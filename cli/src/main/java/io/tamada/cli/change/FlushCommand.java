@@ -2,68 +2,97 @@ package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.member.Member;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Takes back what was scheduled.
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Cancels scheduled restarts or a scheduled switchover.
 @Command(
         name = "flush",
-        synopsisHeading = "Usage: tamada flush [OPTIONS] CLUSTER [MEMBER...] restart|switchover%n",
-        customSynopsis = "",
-        description = "Discard restarts or a switchover that are scheduled or waiting.",
-        footer = {"", "Example: tamada -c CONFIG.yml flush CLUSTER switchover"})
+        description = {
+            "Cancel a scheduled restart or switchover.",
+            "This also cancels a restart or switchover that is waiting for long transactions to finish."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada flush switchover", "  tamada flush restart --member db2"})
 public final class FlushCommand extends ControlCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(
-            arity = "2..*",
-            paramLabel = "CLUSTER [MEMBER...] restart|switchover",
-            description = "Whose plans, and which.")
+            arity = "1..*",
+            paramLabel = "[CLUSTER [MEMBER...]] restart|switchover",
+            hideParamSyntax = true,
+            description =
+                    "Name of the cluster, the members whose restarts are canceled, and the action to cancel. Default: scope in the configuration file, and all members.")
     private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = {"-r", "--role"},
+            paramLabel = "ROLE",
             defaultValue = "any",
             converter = RoleChoice.RoleConverter.class,
             completionCandidates = RoleChoice.RoleCandidates.class,
-            description = "Only of members with this role: ${COMPLETION-CANDIDATES}.")
+            description =
+                    "Cancel the restarts only of members with this role: ${COMPLETION-CANDIDATES}. Default: any.")
     private RoleChoice role = RoleChoice.ANY;
+
+    @Mixin private MemberOption memberOption = new MemberOption();
 
     @Spec private @Nullable CommandSpec own;
 
     @Override
+    protected String memberOptionName() {
+        return MemberOption.NAME;
+    }
+
+    @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
+        String scope = arguments.size() > 1 ? arguments.getFirst() : null;
         switch (arguments.getLast()) {
-            case "restart" -> restarts(place(store, arguments.getFirst()));
-            case "switchover" -> switchover(place(store, arguments.getFirst()));
+            case "restart" -> restarts(place(store, scope));
+            case "switchover" -> {
+                if (memberOption.isGiven()) {
+                    throw new DcsOptions.CommandException(
+                            ExitCodes.BAD_CONFIGURATION,
+                            "--member can be used only with flush restart, because a switchover belongs to the whole cluster");
+                }
+                switchover(place(store, scope));
+            }
             default -> {
                 if (own != null) {
                     throw new ParameterException(
                             own.commandLine(),
                             "found '"
                                     + arguments.getLast()
-                                    + "' at the end, expected restart or switchover");
+                                    + "' as the last argument, expected restart or switchover");
                 }
             }
         }
     }
 
     private void restarts(ClusterContext place) throws DcsOptions.CommandException {
-        List<Member> members = members(place, role, arguments.subList(1, arguments.size() - 1));
+        List<String> wanted =
+                memberOption.selected(arguments.subList(0, arguments.size() - 1), place.view());
+        List<Member> members = members(place, role, wanted);
         confirm("flush", members);
         for (Member member : members) {
             if (member.scheduledRestart() == null) {

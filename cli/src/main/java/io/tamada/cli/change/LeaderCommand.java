@@ -11,46 +11,67 @@ import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.member.Member;
 import io.tamada.rest.control.RequestOptions;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// Asks for another leader.
+/// The base class of the commands that change the leader.
 public abstract class LeaderCommand extends ControlCommand {
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     @Nullable String scope;
 
     @Option(
             names = {"--candidate"},
             paramLabel = "MEMBER",
-            description = "Who is to lead.")
+            description =
+                    "Member that is to become the leader. A failover requires it. Default for a switchover: the most suitable standby.")
     @Nullable String candidate;
+
+    @Override
+    protected String memberOptionName() {
+        return "--candidate";
+    }
 
     @Command(
             name = "switchover",
-            description = "Let another member lead, in order.",
-            footer = {"", "Example: tamada switchover --candidate node2 --force -c CONFIG.yml"})
+            description = {
+                "Make a standby the leader, without losing commits.",
+                "The primary shuts down cleanly before the standby is promoted, and then rejoins as a standby. Without --force, the command prompts for the values that you do not give."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada switchover",
+                "  tamada switchover --candidate db2 --force",
+                "  tamada switchover --candidate db2 --scheduled '2027-01-31 03:00'"
+            })
     public static final class SwitchoverCommand extends LeaderCommand {
 
         @Option(
                 names = {"--leader", "--primary", "--master"},
                 paramLabel = "MEMBER",
-                description = "Who leads now.")
+                description =
+                        "Member that you expect to be the leader. The command fails if another member is the leader. Default: the current leader.")
         private @Nullable String leader;
 
         @Option(
                 names = {"--scheduled"},
                 paramLabel = "TIME",
-                description = "ISO 8601; default: now.")
+                description = "Time of the switchover, such as '2027-01-31 03:00'. Default: now.")
         private @Nullable String scheduled;
 
         @Mixin private StopOptionsMixin stop = new StopOptionsMixin();
@@ -58,7 +79,7 @@ public abstract class LeaderCommand extends ControlCommand {
         @Option(
                 names = {"--allow-slot-loss"},
                 description =
-                        "Switch over even if the candidate has no usable copy of a permanent logical slot. Default: wait 30 s, or as long as --wait says, and then refuse.")
+                        "Switch over even if the candidate has no usable copy of a permanent logical slot. Default: wait 30 s, or for the time given with --wait, and then refuse.")
         private boolean allowSlotLoss;
 
         @Override
@@ -130,8 +151,12 @@ public abstract class LeaderCommand extends ControlCommand {
 
     @Command(
             name = "failover",
-            description = "Let a member lead whose leader is dead; its last commits may be lost.",
-            footer = {"", "Example: tamada failover --candidate node2 -c CONFIG.yml"})
+            description = {
+                "Promote a standby when the leader has failed.",
+                "Commits that the candidate has not received are lost. Without --force, the command refuses to run while the leader responds as a primary; use switchover in that case."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada failover --candidate db2"})
     public static final class FailoverCommand extends LeaderCommand {
 
         @Option(
@@ -156,8 +181,7 @@ public abstract class LeaderCommand extends ControlCommand {
                 if (alive.isSuccess()) {
                     throw new DcsOptions.CommandException(
                             1,
-                            ("%s leads and is well (%s/primary: %d): use switchover, which loses"
-                                            + " nothing, or --force")
+                            ("%s is the leader and is healthy (%s/primary: %d); use tamada switchover, which loses no commits, or add --force")
                                     .formatted(
                                             leader.name(),
                                             leader.apiUrl().replaceFirst("/patroni$", ""),
@@ -210,7 +234,8 @@ public abstract class LeaderCommand extends ControlCommand {
         }
     }
 
-    /// Who is to lead, asked for where nobody is named; empty for whoever fits best.
+    /// Returns the candidate, and prompts for it if none is named. An empty string leaves the
+    /// choice to the cluster.
     String candidate(ClusterContext place, String action) throws DcsOptions.CommandException {
         String now = place.view().leader() == null ? "" : place.view().leader().name().value();
         List<String> others =

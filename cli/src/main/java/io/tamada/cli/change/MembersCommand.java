@@ -2,41 +2,55 @@ package io.tamada.cli.change;
 
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.core.member.Member;
-import java.util.ArrayList;
-import java.util.List;
+
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// A command to some members of a cluster, or to all of them.
+import java.util.ArrayList;
+import java.util.List;
+
+/// The base class of the commands that act on selected members of a cluster, or on all of them.
 abstract class MembersCommand extends ControlCommand {
 
     @Parameters(
             arity = "0..*",
             paramLabel = "[CLUSTER [MEMBER...]]",
+            hideParamSyntax = true,
             description =
-                    "The cluster and the members to act on. Default: all members of the cluster in the configuration file.")
+                    "Name of the cluster, and the members to act on. Default: scope in the configuration file, and all members.")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = {"-r", "--role"},
+            paramLabel = "ROLE",
             defaultValue = "any",
             converter = RoleChoice.RoleConverter.class,
             completionCandidates = RoleChoice.RoleCandidates.class,
-            description = "Only members with this role: ${COMPLETION-CANDIDATES}.")
+            description =
+                    "Select only members with this role: ${COMPLETION-CANDIDATES}. Default: any.")
     private RoleChoice role = RoleChoice.ANY;
+
+    @Mixin private MemberOption memberOption = new MemberOption();
+
+    @Override
+    protected String memberOptionName() {
+        return MemberOption.NAME;
+    }
 
     ClusterContext place(DcsOptions store) throws DcsOptions.CommandException {
         return place(store, names.isEmpty() ? null : names.getFirst());
     }
 
-    /// Those that are meant; after the table of all.
+    /// Prints the table of all members, and returns the selected ones.
     List<Member> members(ClusterContext place) throws DcsOptions.CommandException {
-        return members(place, role, memberNames());
+        return members(place, role, memberNames(place));
     }
 
-    List<String> memberNames() {
-        return names.stream().skip(1).toList();
+    List<String> memberNames(ClusterContext place) throws DcsOptions.CommandException {
+        return memberOption.selected(names, place.view());
     }
 }

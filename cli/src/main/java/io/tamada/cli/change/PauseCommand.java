@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
@@ -13,29 +14,35 @@ import io.tamada.core.member.Member;
 import io.tamada.core.time.Durations;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
-import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Turns maintenance on and off.
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+
+/// Turns maintenance mode on and off.
 public abstract class PauseCommand extends ControlCommand {
 
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(60);
     private static final int USAGE = 2;
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     @Option(
             names = {"--wait"},
-            description = "Wait until every member has heard of it.")
+            description = "Wait until every member has applied the change, for at most one minute.")
     private boolean waits;
 
     private final boolean paused;
@@ -48,38 +55,38 @@ public abstract class PauseCommand extends ControlCommand {
 
     @Command(
             name = "pause",
-            description =
-                    "Leave PostgreSQL to the operator: nothing is started, stopped, promoted.",
-            footer = {
-                "",
-                "Of a cluster that is paused already, --reason, --for and --until change what is"
-                        + " known of the pause.",
-                "",
-                "Example: tamada pause --wait --reason 'new kernel' --for 2h -c CONFIG.yml"
-            })
+            description = {
+                "Enter maintenance mode and disable automatic failover.",
+                "While the cluster is paused, the agents do not start, stop or promote PostgreSQL on their own. If it is already paused, --reason, --for and --until update the reason and the end of the pause."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada pause --wait", "  tamada pause --reason 'kernel upgrade' --for 2h"})
     public static final class On extends PauseCommand {
 
         @Option(
                 names = {"--reason"},
                 paramLabel = "TEXT",
-                description = "Why; shown wherever the pause is.")
+                description =
+                        "Reason for the pause, which is displayed wherever the pause is shown. Default: none.")
         private @Nullable String reason;
 
         @ArgGroup private @Nullable End end;
 
-        /// When the pause ends by itself.
+        /// The options that end the pause automatically.
         static final class End {
 
             @Option(
                     names = {"--until"},
                     paramLabel = "TIME",
-                    description = "When it ends by itself, such as 2026-08-01T06:00+02:00.")
+                    description =
+                            "End the pause automatically at this time, such as '2027-01-31 06:00'. Default: pause until tamada resume.")
             private @Nullable String until;
 
             @Option(
                     names = {"--for"},
                     paramLabel = "DURATION",
-                    description = "After how long it ends by itself, such as 90min or 2h.")
+                    description =
+                            "End the pause automatically after this time, such as 90min or 2h. Default: pause until tamada resume.")
             private @Nullable String length;
         }
 
@@ -97,15 +104,16 @@ public abstract class PauseCommand extends ControlCommand {
 
     @Command(
             name = "resume",
-            description = "End a pause.",
-            footer = {"", "Example: tamada resume --wait -c CONFIG.yml"})
+            description = "Leave maintenance mode and enable automatic failover.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada resume --wait"})
     public static final class Off extends PauseCommand {
         Off() {
             super(false, "resumed");
         }
     }
 
-    /// What is to be known of the pause.
+    /// Returns the reason and the end time to store with the pause.
     PauseNote note() throws DcsOptions.CommandException {
         return PauseNote.NONE;
     }
@@ -118,14 +126,15 @@ public abstract class PauseCommand extends ControlCommand {
             if (lasts == null || lasts.compareTo(Duration.ofSeconds(1)) < 0) {
                 throw new DcsOptions.CommandException(
                         USAGE,
-                        "--for: '%s' is no length of time; expected one such as 90min or 2h"
+                        "--for: found '%s', expected a duration of at least 1s, such as 90min or 2h"
                                 .formatted(length));
             }
             return TimeArgument.written(now.plus(lasts).truncatedTo(ChronoUnit.SECONDS));
         }
         String at = TimeArgument.parse(until, ZoneId.systemDefault());
         if (at == null || !OffsetDateTime.parse(at).isAfter(now)) {
-            throw new DcsOptions.CommandException(USAGE, "--until: '%s' is over".formatted(until));
+            throw new DcsOptions.CommandException(
+                    USAGE, "--until: found '%s', expected a time in the future".formatted(until));
         }
         return at;
     }
@@ -141,9 +150,10 @@ public abstract class PauseCommand extends ControlCommand {
         }
         if (note.until() != null && place.view().members().stream().noneMatch(Member::isTamada)) {
             throw new DcsOptions.CommandException(
-                    1, "no member runs Tamada: nobody would end the pause by itself");
+                    1,
+                    "the pause cannot end automatically, because no member runs Tamada; omit --for and --until");
         }
-        // A length counts from here, however long it took to find the cluster.
+        // The duration of --for starts here, however long it took to read the cluster.
         note = note();
         MemberApi.MemberApiResponse last =
                 sendToAny(
@@ -195,7 +205,7 @@ public abstract class PauseCommand extends ControlCommand {
             for (Member member : view.members()) {
                 all &= member.pause() == paused;
             }
-            // A short pause may be over before everybody has heard of it.
+            // A short pause may end before every member has applied it.
             boolean isOver = view.config() != null && view.config().pause() != paused;
             if (all || isOver) {
                 return;
@@ -205,6 +215,7 @@ public abstract class PauseCommand extends ControlCommand {
             }
         }
         throw new DcsOptions.CommandException(
-                1, "not every member has heard of it within a minute");
+                1,
+                "the change is stored, but not every member has applied it within a minute; run tamada doctor to check the members");
     }
 }

@@ -1,26 +1,38 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.member.Member;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// Replaces the data of standbys.
+/// Re-clones standbys.
 @Command(
         name = "reinit",
-        description = "Replace the data of standbys by new copies.",
-        footer = {"", "Example: tamada -c CONFIG.yml reinit CLUSTER node2 --force --wait"})
+        description = {
+            "Re-clone a standby, replacing its data directory.",
+            "If you name no member, the command prompts for one. With --force you must name the members."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada reinit --member db2",
+            "  tamada reinit --member db2 --from-leader --wait --force"
+        })
 public final class ReinitCommand extends ControlCommand {
 
     private static final double PAUSE_SECONDS = 2;
@@ -29,31 +41,40 @@ public final class ReinitCommand extends ControlCommand {
     private static final String UNDER_WAY = " already in progress";
 
     @Parameters(
-            arity = "1..*",
-            paramLabel = "CLUSTER [MEMBER...]",
-            description = "The cluster, and the standbys that are meant.")
+            arity = "0..*",
+            paramLabel = "[CLUSTER [MEMBER...]]",
+            hideParamSyntax = true,
+            description =
+                    "Name of the cluster, and the standbys to re-clone. Default cluster: scope in the configuration file.")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = {"--from-leader"},
-            description = "Copy the leader, whatever the tag clonefrom says.")
+            description = "Clone from the leader, even if another member has the clonefrom tag.")
     private boolean fromLeader;
 
     @Option(
             names = {"--wait"},
-            description = "Wait until the new copies are there.")
+            description = "Wait until the standbys have been re-cloned and PostgreSQL has started.")
     private boolean waits;
+
+    @Mixin private MemberOption memberOption = new MemberOption();
+
+    @Override
+    protected String memberOptionName() {
+        return MemberOption.NAME;
+    }
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
-        ClusterContext place = place(store, names.getFirst());
-        List<String> wanted = names.subList(1, names.size());
+        ClusterContext place = place(store, names.isEmpty() ? null : names.getFirst());
+        List<String> wanted = memberOption.selected(names, place.view());
         List<Member> members = members(place, RoleChoice.REPLICA, wanted);
         if (wanted.isEmpty()) {
             if (force) {
                 throw new DcsOptions.CommandException(
                         ExitCodes.BAD_CONFIGURATION,
-                        "name the members whose data are to be replaced");
+                        "with --force, name the standbys to reinitialize: --member NAME");
             }
             String name =
                     dialogue()
@@ -77,7 +98,7 @@ public final class ReinitCommand extends ControlCommand {
             await(place, begun);
         }
         if (begun.size() < members.size()) {
-            throw new DcsOptions.CommandException(1, "reinitialize has failed on some members");
+            throw new DcsOptions.CommandException(1, "reinitialization failed on some members");
         }
     }
 
@@ -118,7 +139,8 @@ public final class ReinitCommand extends ControlCommand {
         }
     }
 
-    /// Where patronictl looks for the end of the copy alone, its server has to be up again, too.
+    /// patronictl waits only for the end of the copy. This command also waits for PostgreSQL to
+    /// start.
     public static boolean isDone(MemberApi.MemberApiResponse answer) {
         ObjectNode status = answer.json();
         return answer.status() != 0

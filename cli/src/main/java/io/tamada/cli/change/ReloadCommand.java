@@ -4,14 +4,17 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
-import java.util.List;
+
 import picocli.CommandLine.Command;
 
-/// Lets agents read their files again.
+import java.util.List;
+
+/// Makes agents reload their configuration files.
 @Command(
         name = "reload",
-        description = "Let the agents read their configuration files again.",
-        footer = {"", "Example: tamada -c CONFIG.yml reload CLUSTER --force"})
+        description = "Make the agents reload their configuration files.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada reload", "  tamada reload --member db2 --force"})
 public final class ReloadCommand extends MembersCommand {
 
     @Override
@@ -37,7 +40,7 @@ public final class ReloadCommand extends MembersCommand {
                             + "\n");
         }
         if (!good) {
-            throw new DcsOptions.CommandException(1, "reload has failed on some members");
+            throw new DcsOptions.CommandException(1, "reload failed on some members");
         }
     }
 }

@@ -7,24 +7,31 @@ import io.tamada.command.FormatOption;
 import io.tamada.command.MemberRows;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
-import java.time.Duration;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Takes a cluster out of the store.
+import java.time.Duration;
+
+/// Deletes the keys of a cluster from etcd.
 @Command(
         name = "remove",
-        description =
-                "Remove everything that etcd holds about a cluster; stop its agents before. The"
-                        + " data of its members stay.",
-        footer = {"", "Example: tamada -c CONFIG.yml remove CLUSTER"})
+        description = {
+            "Delete all keys of a cluster from etcd.",
+            "Stop the agents of the cluster first. The data directories of the members are not touched. The command prompts for the name of the cluster, for a confirmation phrase and, if there is a leader, for its name."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada remove main"})
 public final class RemoveCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String AWARE = "Yes I am aware";
 
-    @Parameters(paramLabel = "CLUSTER", description = "The cluster's name.")
+    @Parameters(
+            paramLabel = "CLUSTER",
+            description =
+                    "Name of the cluster to remove. It is required, even if the configuration file names a cluster.")
     private String scope = "";
 
     @Mixin private FormatOption output = new FormatOption();

@@ -1,6 +1,7 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
@@ -12,25 +13,32 @@ import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.restart.RollingRestartOptions;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
-/// Restarts the servers of members, now or later.
+/// Restarts PostgreSQL on members, immediately or at a scheduled time.
 @Command(
         name = "restart",
-        description = "Restart the servers of members.",
+        description = {
+            "Restart PostgreSQL on some or all members.",
+            "The agents keep running. Clients cannot write while the primary restarts; --rolling shortens that interruption to a switchover."
+        },
+        footerHeading = "%nExamples:%n",
         footer = {
-            "",
-            "Example: tamada -c CONFIG.yml restart CLUSTER node2 --force",
-            "Example: tamada -c CONFIG.yml restart --rolling"
+            "  tamada restart --member db2",
+            "  tamada restart --rolling --pending",
+            "  tamada restart --role replica --scheduled '2027-01-31 03:00' --force"
         })
 public final class RestartCommand extends MembersCommand {
 
@@ -38,30 +46,32 @@ public final class RestartCommand extends MembersCommand {
 
     @Option(
             names = {"--any"},
-            description = "One of them only, by chance.")
+            description = "Restart only one of the selected members, chosen at random.")
     private boolean one;
 
     @Option(
             names = {"-p", "--pending"},
-            description = "Only those whose configuration waits for it.")
+            description = "Restart only members on which a parameter change is pending a restart.")
     private boolean pending;
 
     @Option(
             names = {"-v", "--pg-version"},
             paramLabel = "VERSION",
-            description = "Only servers older than this.")
+            description =
+                    "Restart only servers whose PostgreSQL version is lower than VERSION, such as 17.2.")
     private @Nullable String version;
 
     @Option(
             names = {"--timeout"},
             paramLabel = "TIME",
-            description = "How long a primary may take to start before another one leads.")
+            description =
+                    "Time that the primary may take to start before the cluster fails over, such as 60s. Default: the primary_start_timeout setting.")
     private @Nullable String timeout;
 
     @Option(
             names = {"--scheduled"},
             paramLabel = "TIME",
-            description = "ISO 8601; default: now.")
+            description = "Time of the restart, such as '2027-01-31 03:00'. Default: now.")
     private @Nullable String scheduled;
 
     @Option(
@@ -102,7 +112,7 @@ public final class RestartCommand extends MembersCommand {
             members.removeIf(member -> !member.pendingRestart());
         }
         if (members.isEmpty()) {
-            print("No member waits for a restart\n");
+            print("No member has a pending restart\n");
             return;
         }
         if (one) {
@@ -130,7 +140,7 @@ public final class RestartCommand extends MembersCommand {
                 scheduled != null && !scheduled.strip().equalsIgnoreCase("now"),
                 "--scheduled cannot be used with --rolling, which always starts at once");
         ClusterContext place = place(store);
-        for (String name : memberNames()) {
+        for (String name : memberNames(place)) {
             refuseIf(
                     place.view().member(name) == null,
                     "MEMBER: found '%s', expected one of %s"
@@ -215,12 +225,12 @@ public final class RestartCommand extends MembersCommand {
                 place.api().send(member, "DELETE", "/restart", "");
             }
             MemberApi.MemberApiResponse answer = api.send(member, "POST", "/restart", json(body));
-            // Asked for by a condition, a restart that is not due is no failure.
+            // A conditional restart whose condition is not met is not a failure.
             good &= answer.isSuccess() || answer.text().contains(NOT_DUE);
             print(describe(member, answer) + "\n");
         }
         if (!good) {
-            throw new DcsOptions.CommandException(1, "restart has failed on some members");
+            throw new DcsOptions.CommandException(1, "restart failed on some members");
         }
     }
 

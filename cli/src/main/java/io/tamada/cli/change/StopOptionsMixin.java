@@ -4,11 +4,13 @@ import io.tamada.command.TimeOption;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
 import io.tamada.rest.control.RequestOptions;
-import java.time.Duration;
-import java.util.Map;
+
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
+
+import java.time.Duration;
+import java.util.Map;
 
 /// The options that `switchover` and `restart` share for long transactions of pooled clients.
 final class StopOptionsMixin {
@@ -18,13 +20,13 @@ final class StopOptionsMixin {
             paramLabel = "TIME",
             converter = WaitTime.class,
             description =
-                    "Wait up to TIME, such as 60s, for a moment without long transactions of pooled clients. Default: refuse at once.")
+                    "Wait up to TIME, such as 60s, until no pooled client is in a long transaction. Default: refuse immediately if there is such a transaction.")
     private Duration waitTime = Duration.ZERO;
 
     @Option(
             names = {"--abort-transactions"},
             description =
-                    "Stop the primary even if that aborts long transactions of pooled clients. With --wait, only after that time.")
+                    "Stop the primary even if that aborts long transactions of pooled clients. With --wait, they are aborted only after that time has passed.")
     private boolean abortTransactions;
 
     static final class WaitTime implements ITypeConverter<Duration> {

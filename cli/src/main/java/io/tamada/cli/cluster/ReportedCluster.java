@@ -3,7 +3,9 @@ package io.tamada.cli.cluster;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.haproxy.ProxyMember;
+
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +74,7 @@ public record ReportedCluster(String scope, List<ReportedMember> members) {
                     "not JSON: " + malformed.getOriginalMessage(), malformed);
         }
         if (root == null || !root.path("members").isArray()) {
-            throw new IllegalArgumentException("no list of members in it");
+            throw new IllegalArgumentException("the response has no list of members");
         }
         var members = new ArrayList<ReportedMember>();
         for (JsonNode node : root.path("members")) {
@@ -85,7 +87,7 @@ public record ReportedCluster(String scope, List<ReportedMember> members) {
         String name = node.path("name").asText("");
         String apiUrl = node.path("api_url").asText("");
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("a member without a name");
+            throw new IllegalArgumentException("the response has a member without a name");
         }
         try {
             URI.create(apiUrl);

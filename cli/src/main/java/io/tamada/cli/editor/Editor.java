@@ -1,13 +1,14 @@
 package io.tamada.cli.editor;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// The user's editor on a text in a temporary file that nobody else can read.
+/// Runs the user's editor on a temporary file that only the user can read.
 public final class Editor {
 
     private final List<String> command;
@@ -16,10 +17,10 @@ public final class Editor {
         this.command = List.copyOf(command);
     }
 
-    /// What `EDITOR` names, which may have arguments, else `editor`, else `vi`.
+    /// Selects the command in `EDITOR`, which may have arguments, or else `editor`, or else `vi`.
     ///
     /// @param path the directories of `PATH`.
-    /// @return null when there is none.
+    /// @return null if no editor is available.
     public static @Nullable Editor of(@Nullable String named, @Nullable String path) {
         if (named != null && !named.isBlank()) {
             return new Editor(List.of("sh", "-c", "exec " + named + " \"$1\"", "sh"));
@@ -36,8 +37,8 @@ public final class Editor {
 
     /// Lets the user edit the text.
     ///
-    /// @return the file with what came of it, which the caller removes.
-    /// @throws IOException when the editor cannot be run or does not end well.
+    /// @return the edited file, which the caller has to delete.
+    /// @throws IOException if the editor cannot be run or exits with an error.
     public Path edit(String text, String cluster) throws IOException, InterruptedException {
         Path file = Files.createTempFile(cluster.replace('/', '_') + "-config-", ".yaml");
         Files.writeString(file, text);

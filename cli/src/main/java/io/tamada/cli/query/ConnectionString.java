@@ -2,6 +2,9 @@ package io.tamada.cli.query;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -10,10 +13,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/// The words of a connection string of libpq, in either of its forms (PostgreSQL manual,
-/// "Connection Strings"), with libpq's variables for those that are not there.
+/// Parses a libpq connection string in either of its forms (PostgreSQL manual, "Connection
+/// Strings"). Missing parameters are taken from libpq's environment variables.
 public final class ConnectionString {
 
     private static final Pattern WORD =
@@ -104,11 +106,11 @@ public final class ConnectionString {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    /// The string itself may hold a password.
+    /// The message does not quote the string, because it may contain a password.
     private static DcsOptions.CommandException wrong() {
         return new DcsOptions.CommandException(
                 ExitCodes.BAD_CONFIGURATION,
-                "--dsn: found something else, expected a connection string such as"
+                "--dsn: found an invalid value, expected a connection string such as"
                         + " 'host=/var/run/postgresql user=postgres'");
     }
 }

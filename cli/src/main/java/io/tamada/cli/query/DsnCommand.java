@@ -7,32 +7,44 @@ import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Where a member's server listens.
+/// Prints the address of a member's PostgreSQL server.
 @Command(
         name = "dsn",
-        description = "Show the address of a member's server, of the leader's by default.",
-        footer = {"", "Example: psql \"$(tamada -c /etc/patroni/config.yml dsn -r replica)\""})
+        description = {
+            "Print the host and port of a member's PostgreSQL.",
+            "The output is a connection string for psql and other libpq clients. By default it is that of the leader."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada dsn", "  tamada dsn --role replica", "  tamada dsn --member db2"})
 public final class DsnCommand extends DcsCommand {
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     @Option(
             names = {"-r", "--role"},
+            paramLabel = "ROLE",
             converter = RoleChoice.RoleConverter.class,
             completionCandidates = RoleChoice.RoleCandidates.class,
-            description = "Of any member with this role: ${COMPLETION-CANDIDATES}.")
+            description =
+                    "Select a member with this role: ${COMPLETION-CANDIDATES}. Default: leader.")
     private @Nullable RoleChoice role;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "MEMBER",
-            description = "Of this member.")
+            description =
+                    "Select this member. It cannot be combined with --role. Default: the leader.")
     private @Nullable String member;
 
     @Override

@@ -10,6 +10,14 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.MemberQuery;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -17,20 +25,19 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// Asks a member's server. `-c` and `-d` mean the command and the database here; where the cluster
-/// is stands before the command's name.
+/// Runs SQL on a member's server. As in patronictl, `-c` and `-d` mean the SQL command and the
+/// database here, so the short options that locate the cluster must precede the command's name.
 @Command(
         name = "query",
-        description = "Query the server of a member, of the leader by default.",
+        description = {
+            "Run SQL on a member, by default on the leader.",
+            "As in patronictl, -c is the SQL command and -d is the database. To name a configuration file, use --config-file, or put -c FILE before the word query."
+        },
+        footerHeading = "%nExamples:%n",
         footer = {
-            "",
-            "Example: tamada -c /etc/patroni/config.yml query -r replica -U postgres -c 'SELECT 1'"
+            "  tamada query -U postgres --password --command 'SELECT now()'",
+            "  tamada query --member db2 -U postgres --file check.sql --format json"
         })
 public final class QueryCommand extends OperatorCommand {
 
@@ -40,73 +47,85 @@ public final class QueryCommand extends OperatorCommand {
     @Option(
             names = {"--config-file"},
             paramLabel = "FILE",
-            description = "Where the cluster is; or -c before the command's name.")
+            description =
+                    "Configuration file of an agent or of patronictl, like -c before the word query. Default: the same file as for the other commands.")
     private @Nullable Path configFile;
 
     @Option(
             names = {"--dcs-url", "--dcs"},
             paramLabel = "HOST:PORT",
-            description = "etcd, in the place of what the file says.")
+            description =
+                    "Address of etcd, which overrides the configuration file. Default: $DCS_URL.")
     private @Nullable String dcs;
 
-    @Parameters(arity = "0..1", paramLabel = "CLUSTER", description = "Default: scope of the file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLUSTER",
+            description = "Name of the cluster. Default: scope in the configuration file.")
     private @Nullable String scope;
 
     @Option(
             names = {"-c", "--command"},
             paramLabel = "SQL",
-            description = "What to ask.")
+            description = "SQL to run. Either this option or --file is required.")
     private @Nullable String command;
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "A file with what to ask; - is standard input.")
+            description = "File with the SQL to run. Use - for standard input.")
     private @Nullable String file;
 
     @Option(
             names = {"--format"},
+            paramLabel = "FORMAT",
             defaultValue = "tsv",
             converter = OutputFormat.FormatConverter.class,
             completionCandidates = OutputFormat.FormatCandidates.class,
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private OutputFormat format = OutputFormat.TSV;
 
     @Option(
             names = {"--delimiter"},
+            paramLabel = "TEXT",
             defaultValue = "\t",
             showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
-            description = "Between columns in tsv; default: a tab.")
+            description = "Column separator of the tsv format. Default: a tab.")
     private String delimiter = "\t";
 
     @Option(
             names = {"-r", "--role"},
+            paramLabel = "ROLE",
             converter = RoleChoice.RoleConverter.class,
             completionCandidates = RoleChoice.RoleCandidates.class,
-            description = "Any member with this role: ${COMPLETION-CANDIDATES}.")
+            description =
+                    "Query a member with this role: ${COMPLETION-CANDIDATES}. Default: leader.")
     private @Nullable RoleChoice role;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "MEMBER",
-            description = "This member.")
+            description =
+                    "Query this member. It cannot be combined with --role. Default: the leader.")
     private @Nullable String member;
 
     @Option(
             names = {"-U", "--username"},
             paramLabel = "USER",
-            description = "Default: $PGUSER, then the name of who runs this.")
+            description =
+                    "PostgreSQL user to connect as. Default: $PGUSER, then the operating system user.")
     private @Nullable String user;
 
     @Option(
             names = {"--password"},
-            description = "Ask for the password; else $PGPASSWORD, then ~/.pgpass.")
+            description = "Prompt for the password. Default: use $PGPASSWORD, then ~/.pgpass.")
     private boolean asksPassword;
 
     @Option(
             names = {"-d", "--dbname"},
             paramLabel = "DATABASE",
-            description = "Default: $PGDATABASE, then the name of the user.")
+            description =
+                    "Database to connect to. Default: $PGDATABASE, then the name of the PostgreSQL user.")
     private @Nullable String database;
 
     @Mixin private WatchOptions watch = new WatchOptions();
@@ -181,7 +200,7 @@ public final class QueryCommand extends OperatorCommand {
                 : "No connection to role " + role.label() + " is available";
     }
 
-    /// A line with the time, and the exit code stays 0: patronictl's way.
+    /// Prints the error as a line with a timestamp. As in patronictl, the exit code remains 0.
     private void fail(String message) {
         List<Object> row =
                 List.of(LocalDateTime.now(ZoneId.systemDefault()).format(STAMP), message);

@@ -2,12 +2,14 @@ package io.tamada.cli.query;
 
 import io.tamada.command.OutputFormat;
 import io.tamada.postgres.MemberQuery.QueryResult.Rows;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/// Writes what a server has answered.
+/// Formats the result of a query.
 final class QueryText {
 
     private QueryText() {}
@@ -27,7 +29,7 @@ final class QueryText {
                 : format.write("", answer.columns(), Set.of(), answer.rows(), true);
     }
 
-    /// In Python's words, which scripts expect.
+    /// Writes null and Boolean values as Python does, because scripts for patronictl expect that.
     private static List<List<Object>> words(Rows answer) {
         List<List<Object>> all = new ArrayList<>();
         for (List<@Nullable Object> row : answer.rows()) {

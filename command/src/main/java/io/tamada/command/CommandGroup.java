@@ -1,0 +1,23 @@
+package io.tamada.command;
+
+/// The tasks by which `tamada --help` and the command reference group the commands, in the order in
+/// which they are shown.
+public enum CommandGroup {
+    SET_UP("Set up a cluster"),
+    INSPECT("Inspect a cluster"),
+    DIAGNOSE("Diagnose problems"),
+    MAINTAIN("Change the leader, restart and pause"),
+    CONFIGURE("Configure a cluster"),
+    NODES("Run and manage nodes"),
+    OTHER("Other commands");
+
+    private final String heading;
+
+    CommandGroup(String heading) {
+        this.heading = heading;
+    }
+
+    public String heading() {
+        return heading;
+    }
+}
