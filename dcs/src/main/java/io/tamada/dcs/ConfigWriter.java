@@ -23,13 +23,13 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the `config` key and its history in one step, so that neither is ever without the other.
+/// Writes the `config` key and its history in one transaction, so that they stay consistent.
 ///
-/// The history is for people. Where it cannot be kept, the change is made all the same, and the
-/// leader notices it as one that came past this tool.
+/// The history is informational. If it cannot be written, the change is made anyway, and the leader
+/// later records it as a change that was made outside Tamada.
 final class ConfigWriter {
 
-    /// Somebody may write at the same time, once or twice.
+    /// A concurrent write may cause one or two retries.
     private static final int MAX_ATTEMPTS = 4;
 
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
@@ -71,12 +71,15 @@ final class ConfigWriter {
                     before(),
                     new Author(
                             ConfigChange.UNKNOWN,
-                            "past this tool, noticed later",
+                            "outside Tamada, detected later",
                             at.toEpochMilli()));
         }
     }
 
-    /// @param seenRevision the key must still have; null for whatever it holds.
+    /// Writes the configuration.
+    ///
+    /// @param seenRevision the revision that the key must still have; null for an unconditional
+    ///     write.
     WriteResult write(String json, @Nullable Long seenRevision, Author author, Duration timeout) {
         long end = nanoTime.getAsLong() + timeout.toNanos();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -107,7 +110,7 @@ final class ConfigWriter {
         return alone(json, seenRevision, left(end));
     }
 
-    /// Ends a pause whose time is over, or takes away what is left of one.
+    /// Ends a pause that has expired, or removes the remaining fields of an ended pause.
     WriteResult endPause(PauseNote note, long atEpochMillis, Duration timeout) {
         long end = nanoTime.getAsLong() + timeout.toNanos();
         StoredKeys seen = read(timeout);
@@ -119,17 +122,17 @@ final class ConfigWriter {
         String what =
                 before != null && before.pause()
                         ? "the end of the pause"
-                        : "what was left of a pause";
-        Author author = new Author(what, "by itself", atEpochMillis);
+                        : "the cleanup after a pause";
+        Author author = new Author(what, "automatically", atEpochMillis);
         return json == null || seen.config() == null
                 ? changed()
                 : write(json, seen.configRevision(), author, left(end));
     }
 
-    /// Notes what has been changed past this tool since the last change that is known; a history
-    /// begins here where there is none.
+    /// Records what was changed outside Tamada since the last known change, and starts a history if
+    /// there is none.
     ///
-    /// @return null when the store does not answer, or somebody else has written meanwhile.
+    /// @return null if etcd does not answer, or if there was a concurrent write.
     @Nullable ConfigHistory note(Instant at, Duration timeout) {
         long end = nanoTime.getAsLong() + timeout.toNanos();
         StoredKeys seen = read(left(end));
@@ -145,7 +148,7 @@ final class ConfigWriter {
                                         seen.before(),
                                         new Author(
                                                 ConfigChange.UNKNOWN,
-                                                "past this tool",
+                                                "outside Tamada",
                                                 at.toEpochMilli()));
         if (next.equals(seen.history())) {
             return next;
@@ -166,7 +169,7 @@ final class ConfigWriter {
                 : null;
     }
 
-    /// Null when the store does not answer.
+    /// Returns the history, or null if etcd does not answer.
     @Nullable ConfigHistory history(Duration timeout) {
         StoredKeys seen = read(timeout);
         if (seen == null) {

@@ -21,7 +21,7 @@ public final class DeadLeaderRelease {
     public static final String GUARD = "guard";
 
     public static final String GUARD_RELEASED =
-            "agent and server have died: the guard has released the leader key";
+            "the agent and the server have died, and the guard has released the leader lock";
 
     private DeadLeaderRelease() {}
 
@@ -46,11 +46,11 @@ public final class DeadLeaderRelease {
         }
     }
 
-    /// An agent that comes back writes the key anew before it starts a primary. So either its
-    /// transaction fails or this one, however late it arrives.
+    /// Deletes the keys. A restarted agent rewrites the leader key before it starts a primary, so
+    /// either its transaction or this one fails, however late this one arrives.
     ///
-    /// @param key as the dead agent has held it.
-    /// @return whether it is known to be done.
+    /// @param key the key as the dead agent held it.
+    /// @return whether the release is confirmed.
     public static boolean release(EtcdKv kv, ClusterKeys keys, LeaderKey key, Duration timeout) {
         Txn release =
                 new Txn(

@@ -44,10 +44,10 @@ public record EtcdClientSettings(
     public EtcdClientSettings {
         endpoints = List.copyOf(endpoints);
         if ((username == null) != (password == null)) {
-            throw new IllegalArgumentException("username and password are given together");
+            throw new IllegalArgumentException("username and password must be set together");
         }
         if ((cert == null) != (key == null)) {
-            throw new IllegalArgumentException("cert and key are given together");
+            throw new IllegalArgumentException("cert and key must be set together");
         }
     }
 

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The nodes' records below `tamada/nodes/`, and the turn in `tamada/turn`. A Patroni passes over
-/// both. Calls come from one thread at a time.
+/// The node records below `tamada/nodes/`, and the membership lock in `tamada/turn`. Patroni
+/// ignores both. Calls come from one thread at a time.
 public final class EtcdNodeRecords implements NodeRecords {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdNodeRecords.class);
@@ -42,10 +42,10 @@ public final class EtcdNodeRecords implements NodeRecords {
     private final EtcdDepartures departures;
     private final TimeSource clock;
 
-    /// The records that were told of as unreadable, by key and revision.
+    /// The records that were reported as unreadable, by key and revision.
     private final Set<String> warned = new HashSet<>();
 
-    /// Who has asked for the turn; null before that.
+    /// The node that has requested the membership lock; null before the first request.
     private @Nullable Bytes self;
 
     public EtcdNodeRecords(EtcdKv kv, TimeSource clock, String namespace, String scope) {
@@ -68,7 +68,10 @@ public final class EtcdNodeRecords implements NodeRecords {
                         if (record != null) {
                             records.add(record);
                         } else if (warned.add(key.key() + "@" + key.modRevision())) {
-                            LOG.warn("{} is no record of a node: {}", key.key(), key.value());
+                            LOG.warn(
+                                    "ignoring the key {}, which is not a valid node record: {}",
+                                    key.key(),
+                                    key.value());
                         }
                     }
                     return new EtcdResult.Done<>(List.copyOf(records));
@@ -124,13 +127,13 @@ public final class EtcdNodeRecords implements NodeRecords {
                                 budget.left());
         return response instanceof EtcdResult.Done<Boolean>(Boolean done) && !done
                 ? new EtcdResult.Refused<>(
-                        "the nodes' records have changed since revision " + revision)
+                        "the node records have changed since revision " + revision)
                 : response;
     }
 
-    /// Each time on a new lease, which has its full length from when it was asked for: a grant goes
-    /// through Raft, and a renewal that a deposed leader of etcd has answered would prove nothing.
-    /// The former lease runs out.
+    /// Acquires the lock on a new lease each time, which is valid for its full length from the time
+    /// of the request. A grant goes through Raft, whereas a renewal that a deposed etcd leader has
+    /// answered would prove nothing. The former lease expires.
     @Override
     public EtcdResult<Boolean> holdLock(NodeId node, Duration ttl, Duration timeout) {
         TimeBudget budget = TimeBudget.of(clock, timeout);
@@ -182,7 +185,8 @@ public final class EtcdNodeRecords implements NodeRecords {
                         instanceof KvResult.Answered<RangeResult>(RangeResult answer)
                 && !answer.kvs().isEmpty()
                 && answer.kvs().getFirst().value().equals(holder)) {
-            // By its revision: were this to arrive late, it would not take a later turn away.
+            // The delete is conditional on the revision, so that it cannot release a later lock if
+            // it arrives late.
             long revision = answer.kvs().getFirst().modRevision();
             KvResult<TxnResult> _ =
                     kv.txn(

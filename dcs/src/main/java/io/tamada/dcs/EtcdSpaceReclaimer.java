@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives the space of old revisions back, and takes etcd out of `NOSPACE`, in which it refuses
-/// every write. Only one node does this at a time, an etcd of others is none of our business, and
-/// the history itself is dropped by etcd (`--auto-compaction-retention`).
+/// Reclaims the space of old revisions, and clears etcd's `NOSPACE` alarm, under which etcd rejects
+/// every write. Only one node does this at a time, and never for an external etcd. etcd compacts
+/// its history itself (`--auto-compaction-retention`).
 public final class EtcdSpaceReclaimer {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdSpaceReclaimer.class);
@@ -32,8 +32,10 @@ public final class EtcdSpaceReclaimer {
     /// The members that were defragmented since etcd is full.
     private final Set<Long> relieved = new HashSet<>();
 
-    /// @param worthBytes a member is defragmented when so much, and more than half of its
-    ///     database, holds nothing.
+    /// Creates the reclaimer.
+    ///
+    /// @param worthBytes a member is defragmented when this many bytes, and more than half of its
+    ///     database, are unused.
     public EtcdSpaceReclaimer(EtcdCluster cluster, EtcdMaintenance maintenance, long worthBytes) {
         this.cluster = cluster;
         this.maintenance = maintenance;
@@ -54,10 +56,10 @@ public final class EtcdSpaceReclaimer {
         }
     }
 
-    /// Does one thing at most, and nothing while a member is missing: the one at work serves nobody
-    /// for a while.
+    /// Takes at most one step. It does nothing while a member is unreachable, because a member
+    /// cannot serve requests while it is defragmented.
     ///
-    /// @return what was done; null when nothing is to be done, or can be.
+    /// @return what was done; null if nothing needs to be done or can be done.
     public @Nullable String step() {
         List<Database> all = inspect();
         if (all == null
@@ -76,7 +78,7 @@ public final class EtcdSpaceReclaimer {
                     voters);
         }
         if (relieved.isEmpty()) {
-            // Refused when there is nothing older.
+            // etcd rejects the compaction if there is no older revision.
             long revision = all.stream().mapToLong(d -> d.status().revision()).min().orElse(0);
             EtcdResult<Boolean> _ = maintenance.compact(revision, TIMEOUT);
             for (Database learner : all) {
@@ -85,7 +87,8 @@ public final class EtcdSpaceReclaimer {
                 }
             }
         }
-        // Space that a compaction has freed is not counted at once: everybody has a turn.
+        // Space that a compaction has freed is not reported at once, so every member is
+        // defragmented.
         List<Database> left =
                 voters.stream().filter(d -> !relieved.contains(d.member().id())).toList();
         return left.isEmpty() ? disarm(alarms) : relieve(left, voters);
@@ -97,17 +100,20 @@ public final class EtcdSpaceReclaimer {
         return learner.bytes() * 2 > largest;
     }
 
-    /// etcd defragments no learner, and a full one raises the alarm again at the next write.
-    /// Removed it joins anew, with what is left of the data; it has no vote that would be missed.
+    /// Removes a learner. etcd cannot defragment a learner, and a full one raises the alarm again
+    /// at the next write. The learner joins again with the compacted data, and no vote is lost in
+    /// the meantime.
     private @Nullable String remove(Database learner) {
         if (!(cluster.remove(learner.member().id(), TIMEOUT) instanceof EtcdResult.Done)) {
             return null;
         }
-        LOG.warn("etcd is full; its learner at {} was removed, to join anew", learner.url());
+        LOG.warn(
+                "etcd is out of space; its learner at {} was removed and will join again",
+                learner.url());
         return "removed the learner at " + learner.url();
     }
 
-    /// Null while a member does not answer, or has yet to begin.
+    /// Returns the members' databases, or null while a member is unreachable or has not started.
     private @Nullable List<Database> inspect() {
         if (!(cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>(Members members))) {
             return null;
@@ -126,7 +132,8 @@ public final class EtcdSpaceReclaimer {
         return all;
     }
 
-    /// One of these, the leader last, and not while it leads, unless there is no other voter.
+    /// Defragments one of these databases. The etcd leader comes last, and its leadership is moved
+    /// first unless there is no other voting member.
     private @Nullable String relieve(List<Database> wasteful, List<Database> voters) {
         for (Database database : wasteful) {
             if (!database.leads()) {
@@ -159,14 +166,14 @@ public final class EtcdSpaceReclaimer {
                 EtcdResult<Void> response =
                         cluster.moveLeader(leader.url(), other.member().id(), TIMEOUT);
                 return response instanceof EtcdResult.Done
-                        ? "moved etcd's leadership away from " + leader.url()
+                        ? "moved the etcd leadership away from " + leader.url()
                         : null;
             }
         }
         return null;
     }
 
-    /// All of them at once: every member that refused a write has raised its own.
+    /// Disarms all alarms at once, because every member that rejected a write has raised its own.
     private @Nullable String disarm(List<Alarm> alarms) {
         for (Alarm alarm : alarms) {
             if (alarm.kind().equals("NOSPACE")
@@ -175,7 +182,7 @@ public final class EtcdSpaceReclaimer {
             }
         }
         relieved.clear();
-        LOG.warn("etcd was out of space (NOSPACE) and has room again");
+        LOG.warn("etcd was out of space (NOSPACE) and has free space again");
         return "disarmed NOSPACE";
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// wrong leaves the outcome unknown, and the loop reads again.
 final class GuardedWrites {
 
-    static final WriteResult NO_SESSION = new WriteResult.Unknown("there is no session");
+    static final WriteResult NO_SESSION = new WriteResult.Unknown("the agent has no lease in etcd");
 
     private final EtcdKv kv;
     private final LeaseSession session;

@@ -12,8 +12,8 @@ import io.tamada.dcs.kv.Txn.Op;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The `initialize` key: the right to run initdb, then the identifier of the cluster. The claim
-/// is an empty value on our lease, so that it goes when its claimant does.
+/// The `initialize` key, which holds first the right to run initdb and then the cluster's system
+/// identifier. The claim is an empty value on this agent's lease, so it expires if the agent fails.
 final class InitializationClaim {
 
     static final Bytes UNFINISHED = Bytes.utf8("");
@@ -54,7 +54,7 @@ final class InitializationClaim {
         return writes.send(
                 List.of(new Compare.CreateRevisionIs(keys.initialize, 0)),
                 new Op.Put(keys.initialize, UNFINISHED, lease),
-                "somebody else initializes the cluster, or has done so",
+                "another member is initializing the cluster, or has already done so",
                 budget,
                 answer -> {
                     claimed = answer.header().revision();
@@ -62,7 +62,7 @@ final class InitializationClaim {
                 });
     }
 
-    /// Brings a claim along when the session has another lease than the one it was made on.
+    /// Moves the claim to the session's current lease if the lease has changed.
     WriteResult follow(TimeBudget budget) {
         long lease = session.leaseId();
         if (claimed == 0 || claimLease == lease) {
@@ -71,7 +71,7 @@ final class InitializationClaim {
         return writes.send(
                 stillOurs(),
                 new Op.Put(keys.initialize, UNFINISHED, lease),
-                "the claim on the initialize key is lost",
+                "the claim on the initialize key was lost",
                 budget,
                 _ -> claimLease = lease);
     }
@@ -84,18 +84,19 @@ final class InitializationClaim {
                     stillOurs(),
                     put,
                     new ExpectedKey(keys.initialize, value, claimed),
-                    "the claim on the initialize key is lost",
+                    "the claim on the initialize key was lost",
                     budget,
                     _ -> forget());
         }
         if (!leadership.isHeld()) {
-            return new WriteResult.Refused("neither the claim nor the leader key is ours");
+            return new WriteResult.Refused(
+                    "this member holds neither the claim on the initialize key nor the leader lock");
         }
         return writes.send(
                 GuardedWrites.and(
                         leadership.guard(), new Compare.CreateRevisionIs(keys.initialize, 0)),
                 put,
-                "the initialize key is there, or the leader key is not ours any more",
+                "the initialize key exists, or this member has lost the leader lock",
                 budget,
                 _ -> {});
     }
@@ -107,7 +108,7 @@ final class InitializationClaim {
         return writes.send(
                 stillOurs(),
                 new Op.Delete(keys.initialize),
-                "the claim on the initialize key is lost",
+                "the claim on the initialize key was lost",
                 budget,
                 _ -> forget());
     }

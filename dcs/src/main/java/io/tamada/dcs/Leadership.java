@@ -23,12 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader key: winning it, proving that it is still ours, moving it, giving it up.
+/// Acquires, confirms, moves and releases the leader lock.
 ///
-/// The create revision of the key that was won is the epoch of this leadership. Intuition of the
-/// proof: etcd's terms only grow, so when two linearizable readings show the same term, nobody
-/// else was etcd's leader between them, and a keepalive that this leader answered in between is
-/// true. If both readings show our key with our epoch, it was ours all the time.
+/// The create revision of the acquired key is the epoch of this leadership. etcd's terms only
+/// increase. If two linearizable reads show the same term, no other member was etcd's leader
+/// between them, and a keepalive that was answered between them is valid. If both reads show this
+/// agent's key with its epoch, the agent held the lock the whole time.
 final class Leadership {
 
     /// No key has this create revision.
@@ -52,9 +52,10 @@ final class Leadership {
     /// reading.
     private boolean unsettled;
 
-    /// Whether such a transaction may still arrive and would then find the key as it expects it.
-    /// The next renewal writes the key, so that the straggler's guard fails: a late delete would
-    /// free a key that we believe in, a late put would move it to a lease that nobody renews.
+    /// Whether such a transaction may still arrive and find the key as it expects. The next renewal
+    /// writes the key, so that the condition of the delayed transaction fails. A late delete would
+    /// free a lock that this agent relies on, and a late put would move the key to a lease that is
+    /// not renewed.
     private boolean stragglers;
 
     /// @param raftTerm of the linearizable answer that showed the key.
@@ -111,15 +112,16 @@ final class Leadership {
                 guard(), new Compare.ModRevisionIs(keys.leader, key.modRevision()));
     }
 
-    /// Renews and proves, or moves the key to a new lease. The reading that last showed the key
-    /// is the one before the keepalive, however long ago it was: terms only grow.
+    /// Renews and confirms the lease, or moves the key to a new lease. The read that last showed
+    /// the key serves as the read before the keepalive, however old it is, because terms only
+    /// increase.
     RenewResult renew(Duration ttl, TimeBudget budget) {
         if (unsettled && read(budget) instanceof LeaderKeyReading.NoAnswer(String reason)) {
             return new RenewResult.Unknown(reason);
         }
         OwnKey key = own;
         if (key == null) {
-            return new RenewResult.Lost("the leader key is not held by this process");
+            return new RenewResult.Lost("this agent does not hold the leader lock");
         }
         if (stragglers || !session.fits(ttl) || key.leaseId() != session.leaseId()) {
             return move(key, ttl, budget);
@@ -152,11 +154,13 @@ final class Leadership {
                 }
             }
         }
-        return new RenewResult.Unknown("etcd changes its leader; the renewal is not proven");
+        return new RenewResult.Unknown(
+                "etcd is electing a new leader, so the lease renewal is not confirmed");
     }
 
-    /// Puts the key on a new lease, as long as it is still the key of our epoch. It is never
-    /// created anew here: once it was gone, others may have led, and only an acquisition asks.
+    /// Moves the key to a new lease, provided that it still has this agent's epoch. The key is
+    /// never recreated here. Once it was gone, another member may have been the leader, and only an
+    /// acquisition checks for that.
     private RenewResult move(OwnKey key, Duration ttl, TimeBudget budget) {
         return switch (session.grant(ttl, budget)) {
             case KeepAliveResult.Unknown(String reason) -> new RenewResult.Unknown(reason);
@@ -170,7 +174,8 @@ final class Leadership {
                             }
                             KeyValue found = leaderIn(answer);
                             yield observe(found, answer.header().raftTerm())
-                                    ? new RenewResult.Unknown("the leader key has just moved")
+                                    ? new RenewResult.Unknown(
+                                            "the leader key has just moved to another lease")
                                     : new RenewResult.Lost(describe(found));
                         }
                         case KvResult.NotApplied<TxnResult>(_, String reason) ->
@@ -203,10 +208,11 @@ final class Leadership {
         return take(guards, List.of(countRace(seen)), 0, ttl, budget);
     }
 
-    /// The `timeline` key again, as it is, so that its revision moves with the leader key. Another
-    /// member's race may still be under way, on positions of before; a primary that takes its key
-    /// back changes nothing else that such a race depends on, and when somebody deletes that key by
-    /// hand a standby would be promoted beside it, without what was acknowledged meanwhile.
+    /// Rewrites the `timeline` key unchanged, so that its revision advances with the leader key.
+    /// Another member's race may still be in progress, based on older positions. A primary that
+    /// reacquires the lock changes nothing else that such a race depends on. If the leader key were
+    /// then deleted manually, a standby would be promoted while the primary runs, without the
+    /// commits that were acknowledged in the meantime.
     private Op countRace(ClusterView seen) {
         KeyValue shown = timelineShown;
         return new Op.Put(
@@ -269,7 +275,8 @@ final class Leadership {
         written(createRevision == 0 ? answer.header().revision() : createRevision, answer);
         if (alive.origin() == LeaseSession.LeaseOrigin.KEEPALIVE && alive.raftTerm() != term) {
             return new AcquireResult.Unknown(
-                    "the leader key is won, but etcd changed its leader: the lease is not proven");
+                    "the leader lock was acquired, but etcd elected a new leader, so"
+                            + " the lease is not confirmed");
         }
         return new AcquireResult.Acquired(alive.sentAt(), alive.ttl());
     }
@@ -284,11 +291,13 @@ final class Leadership {
     private AcquireResult notTaken(TxnResult answer) {
         KeyValue key = leaderIn(answer);
         if (observe(key, answer.header().raftTerm())) {
-            return new AcquireResult.Unknown("an earlier attempt of ours has won the leader key");
+            return new AcquireResult.Unknown(
+                    "an earlier attempt of this agent has acquired the leader lock");
         }
         return new AcquireResult.Refused(
                 key == null
-                        ? "history, sync, failsafe or initialize have changed since, or another member has led"
+                        ? "the history, sync, failsafe or initialize key has changed"
+                                + " since it was read, or another member has been the leader"
                         : describe(key));
     }
 
@@ -298,7 +307,7 @@ final class Leadership {
         }
         OwnKey key = own;
         if (key == null) {
-            return new WriteResult.Refused("the leader key is not held by this process");
+            return new WriteResult.Refused("this agent does not hold the leader lock");
         }
         return switch (send(unchanged(key), new Op.Delete(keys.leader), budget)) {
             case KvResult.Answered<TxnResult>(TxnResult answer) -> {
@@ -308,7 +317,7 @@ final class Leadership {
                 }
                 KeyValue found = leaderIn(answer);
                 yield observe(found, answer.header().raftTerm())
-                        ? new WriteResult.Unknown("the leader key has just moved")
+                        ? new WriteResult.Unknown("the leader key has just moved to another lease")
                         : new WriteResult.Refused(describe(found));
             }
             case KvResult.NotApplied<TxnResult>(_, String reason) ->
@@ -373,10 +382,11 @@ final class Leadership {
 
     private String describe(@Nullable KeyValue key) {
         if (key == null) {
-            return "the leader key is gone";
+            return "the leader key does not exist";
         }
         return key.value().equals(self)
-                ? "the leader key names this member, but on a lease or of a time that is not ours"
+                ? "the leader key names this member, but belongs to another lease or"
+                        + " another leader term"
                 : "the leader is " + key.value().text();
     }
 

@@ -10,13 +10,13 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The lease of this process: which one it is, which ones were ours before it, and what is known
-/// of its life. A lease that is given up is left to run out, never revoked: a revoke that arrives
-/// late would delete keys of the present.
+/// Tracks the current lease of this process, its former leases, and whether the lease is alive. An
+/// abandoned lease is left to expire and is never revoked, because a revoke that arrives late would
+/// delete current keys.
 final class LeaseSession {
 
-    /// How many given-up leases are still known as ours. Each outlives its successor's grant by
-    /// one ttl at the most.
+    /// How many abandoned leases are still recognized. Each expires at most one ttl after the next
+    /// was granted.
     private static final int FORMER_LEASES = 8;
 
     private final EtcdKv kv;
@@ -47,8 +47,8 @@ final class LeaseSession {
         record Unknown(String reason) implements KeepAliveResult {}
     }
 
-    /// A grant goes through Raft and is true as it stands. A keepalive is answered by whoever
-    /// thinks it is etcd's leader, so it is true only together with readings of the same term.
+    /// A grant goes through Raft and is always valid. A keepalive is answered by any member that
+    /// considers itself etcd's leader, so it is valid only together with reads in the same term.
     enum LeaseOrigin {
         GRANT,
         KEEPALIVE
@@ -89,7 +89,7 @@ final class LeaseSession {
             case KvResult.Answered<LeaseRenewal>(LeaseRenewal answer) -> {
                 if (answer.ttlSeconds() <= 0) {
                     forgetLease();
-                    yield new KeepAliveResult.Gone("the lease has run out");
+                    yield new KeepAliveResult.Gone("the lease has expired");
                 }
                 yield new KeepAliveResult.Alive(
                         sentAt,

@@ -34,14 +34,14 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The cluster store in etcd, in the layout that Patroni gives it: same keys, same documents,
-/// same leases, stricter conditions.
+/// The cluster state in etcd, in Patroni's layout: the same keys, documents and leases, with
+/// stricter conditions on writes.
 ///
-/// Keeps no thread and no clock of its own. Called by one thread.
+/// This class has no thread and no clock of its own. It is called by one thread.
 public class PatroniClusterStore implements ClusterStore {
 
     private static final WriteResult NOT_LEADER =
-            new WriteResult.Refused("the leader key is not held by this process");
+            new WriteResult.Refused("this agent does not hold the leader lock");
 
     private final EtcdKv kv;
     private final TimeSource clock;
@@ -73,7 +73,9 @@ public class PatroniClusterStore implements ClusterStore {
                 LoggerFactory.getLogger(PatroniClusterStore.class)::warn);
     }
 
-    /// @param warnings hears what is wrong with values that others have written.
+    /// Creates an instance for one member.
+    ///
+    /// @param warnings receives the problems with values that other processes have written.
     public PatroniClusterStore(
             EtcdKv kv,
             TimeSource clock,
@@ -248,7 +250,7 @@ public class PatroniClusterStore implements ClusterStore {
         return writes.send(
                 guards,
                 write,
-                "the sync key has changed, or the leader key is not ours any more",
+                "the sync key has changed, or this member has lost the leader lock",
                 TimeBudget.of(clock, timeout),
                 _ -> {});
     }
@@ -262,7 +264,7 @@ public class PatroniClusterStore implements ClusterStore {
                 GuardedWrites.and(
                         leadership.guard(), new Compare.ModRevisionIs(keys.failover, seenRevision)),
                 new Op.Put(keys.failover, RequestCodec.NOTHING, 0),
-                "the failover key has changed, or the leader key is not ours any more",
+                "the failover key has changed, or this member has lost the leader lock",
                 TimeBudget.of(clock, timeout),
                 _ -> {});
     }
@@ -277,7 +279,7 @@ public class PatroniClusterStore implements ClusterStore {
                 GuardedWrites.and(
                         leadership.guard(), new Compare.ModRevisionIs(keys.failsafe, seenRevision)),
                 new Op.Put(keys.failsafe, RequestCodec.encodeFailsafe(urls), 0),
-                "the failsafe key has changed, or the leader key is not ours any more",
+                "the failsafe key has changed, or this member has lost the leader lock",
                 TimeBudget.of(clock, timeout),
                 _ -> {});
     }
@@ -294,7 +296,7 @@ public class PatroniClusterStore implements ClusterStore {
         return writes.send(
                 leadership.guard(),
                 new Op.Put(key, value, 0),
-                "the leader key is not ours any more",
+                "this member has lost the leader lock",
                 TimeBudget.of(clock, timeout),
                 _ -> done.run());
     }

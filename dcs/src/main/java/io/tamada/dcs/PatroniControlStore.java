@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What operators write, in Patroni's layout. Has a connection of its own, so that nothing that
-/// people ask for delays a renewal; its calls are made one after the other.
+/// The keys that operators write, in Patroni's layout. This class has its own connection, so that
+/// an operator's request never delays a lease renewal. Its calls are serialized.
 public final class PatroniControlStore implements ControlStore {
 
     /// etcd's usual limit for one transaction is 128.
@@ -104,14 +104,14 @@ public final class PatroniControlStore implements ControlStore {
         return configuration.write(json, null, author, timeout);
     }
 
-    /// Notes a change of the configuration that was made past this tool, if there was one.
+    /// Records a change of the configuration that was made outside Tamada, if there was one.
     ///
-    /// @return null when that is to be tried again.
+    /// @return null if the call should be retried.
     public synchronized @Nullable ConfigHistory noteConfig(Instant at, Duration timeout) {
         return configuration.note(at, timeout);
     }
 
-    /// The last changes of the configuration; null when the store does not answer.
+    /// Returns the latest changes of the configuration, or null if etcd does not answer.
     public synchronized @Nullable ConfigHistory configHistory(Duration timeout) {
         return configuration.history(timeout);
     }
@@ -155,7 +155,7 @@ public final class PatroniControlStore implements ControlStore {
     /// @param revision modification revision of the key; zero when it is absent.
     public record StoredEvents(String json, long revision) {}
 
-    /// Null when the store does not answer.
+    /// Returns the stored events, or null if etcd does not answer.
     public synchronized @Nullable StoredEvents events(Duration timeout) {
         if (!(kv.range(new KeyRange.Key(keys.events), timeout)
                 instanceof KvResult.Answered<RangeResult>(RangeResult answer))) {
@@ -177,12 +177,12 @@ public final class PatroniControlStore implements ControlStore {
                 timeout);
     }
 
-    /// Who has led, the newest last.
+    /// The terms of the leaders, with the newest last.
     ///
     /// @param revision modification revision of the key; zero when it is absent.
     public record StoredTerms(List<LeaderTerm> all, long revision) {}
 
-    /// Reads the terms, linearizably; null when the store does not answer.
+    /// Reads the terms linearizably. Returns null if etcd does not answer.
     public synchronized @Nullable StoredTerms leaderTerms(Duration timeout) {
         if (!(kv.range(new KeyRange.Key(keys.leaders), timeout)
                 instanceof KvResult.Answered<RangeResult>(RangeResult answer))) {
@@ -195,10 +195,11 @@ public final class PatroniControlStore implements ControlStore {
         return new StoredTerms(LeaderTermsCodec.decode(key.value()), key.modRevision());
     }
 
-    /// Writes the terms if the key still has the modification revision that was seen, and, for a
-    /// term that begins or goes on, if the leader key still is the one of that epoch.
+    /// Writes the terms if the key still has the modification revision that was read. For a term
+    /// that starts or continues, the leader key must also still have that epoch.
     ///
-    /// @param epoch zero for the end of a term: whoever has led may say why it does no more.
+    /// @param epoch zero for the end of a term, so that a former leader can record why its term
+    ///     ended.
     public synchronized WriteResult writeLeaderTerms(
             List<LeaderTerm> terms, long seenRevision, long epoch, Duration timeout) {
         List<Compare> guards = new ArrayList<>();

@@ -9,9 +9,8 @@ import io.tamada.dcs.kv.Txn.Op;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The `tamada/rebuild` key: who replaces its data by a new copy. At most one member does at a
-/// time. On the agent's lease, so that a turn ends with its holder; a Patroni does not know the
-/// key.
+/// The `tamada/rebuild` key, which names the one member that may re-clone its data. The key is on
+/// the agent's lease, so the lock expires if its holder fails. Patroni ignores the key.
 final class RebuildLock {
 
     private final GuardedWrites writes;
@@ -19,7 +18,7 @@ final class RebuildLock {
     private final LeaseSession session;
     private final Bytes self;
 
-    /// The lease that our turn was last seen on; zero when it is not ours.
+    /// The lease on which this member's lock was last seen; zero if this member does not hold it.
     private long heldOn;
 
     RebuildLock(GuardedWrites writes, ClusterKeys keys, LeaseSession session, MemberName self) {
@@ -38,13 +37,13 @@ final class RebuildLock {
             return GuardedWrites.NO_SESSION;
         }
         WriteResult created = put(new Compare.CreateRevisionIs(keys.rebuild, 0), budget);
-        // Ours already, perhaps from before a restart of the agent.
+        // This member may hold the lock already, for example from a previous run of the agent.
         return created instanceof WriteResult.Refused
                 ? put(new Compare.ValueIs(keys.rebuild, self), budget)
                 : created;
     }
 
-    /// Brings the turn along when the session has another lease than the one it was taken on.
+    /// Moves the lock to the session's current lease if the lease has changed.
     WriteResult follow(TimeBudget budget) {
         return heldOn == 0 || heldOn == session.leaseId()
                 ? new WriteResult.Done()
@@ -55,7 +54,7 @@ final class RebuildLock {
         return writes.send(
                 List.of(new Compare.ValueIs(keys.rebuild, self)),
                 new Op.Delete(keys.rebuild),
-                "the turn is not ours",
+                "this member does not hold the rebuild lock",
                 budget,
                 _ -> heldOn = 0);
     }
@@ -65,7 +64,7 @@ final class RebuildLock {
         return writes.send(
                 List.of(guard),
                 new Op.Put(keys.rebuild, self, lease),
-                "another member replaces its data at the moment",
+                "another member holds the rebuild lock",
                 budget,
                 _ -> heldOn = lease);
     }

@@ -4,15 +4,16 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Timeline;
 import org.jspecify.annotations.Nullable;
 
-/// The `failover` key: somebody asks for a failover, or for a switchover when `leader` is named.
+/// The `failover` key, which requests a failover, or a switchover if `leader` is set.
 ///
-/// @param leader who is to give the leadership away; null when the leader is gone, or does not
-///     matter.
-/// @param candidate who is to take it; null for whoever fits best.
-/// @param scheduledAt when, as it was written; null for now.
-/// @param scheduledEpochMillis the same in milliseconds since 1970; null when there is no time, or
-///     one that cannot be read.
-/// @param revision modification revision of the key: a request is cleared only as it was seen.
+/// @param leader the member that is to step down; null if there is no leader or any leader is
+///     meant.
+/// @param candidate the member that is to take over; null for the best candidate.
+/// @param scheduledAt the scheduled time as it was written; null for an immediate request.
+/// @param scheduledEpochMillis the scheduled time in milliseconds since 1970; null if the time is
+///     absent or invalid.
+/// @param revision the modification revision of the key. A request is cleared only if it is
+///     unchanged.
 public record FailoverRequest(
         @Nullable String leader,
         @Nullable String candidate,
@@ -59,9 +60,9 @@ public record FailoverRequest(
     @Override
     public String toString() {
         return "from "
-                + (leader == null ? "whoever leads" : leader)
+                + (leader == null ? "the current leader" : leader)
                 + " to "
-                + (candidate == null ? "whoever fits best" : candidate)
+                + (candidate == null ? "the best candidate" : candidate)
                 + (scheduledAt == null ? "" : " at " + scheduledAt);
     }
 }

@@ -5,14 +5,15 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/// How a member is, by what it has published. Events, metrics and the dashboard go by it alike; no
-/// decision does.
+/// Judges the health of a member by the record that it has published. Events, metrics and the
+/// dashboard all use this class. No decision depends on it.
 public final class MemberHealth {
 
     private MemberHealth() {}
 
-    /// @param member null for one that has no key.
-    /// @return null when it is well.
+    /// Returns the member's problem, or null if it is healthy.
+    ///
+    /// @param member null for a member that has no key.
     public static @Nullable String problem(ClusterView view, @Nullable Member member) {
         if (member == null) {
             return "its agent has stopped, or cannot reach etcd";
@@ -24,7 +25,7 @@ public final class MemberHealth {
                 view.leader() != null
                         && !member.equals(view.leaderMember())
                         && !member.tags().noStream();
-        return shouldStream && !member.reportsStreaming() ? "it does not stream" : null;
+        return shouldStream && !member.reportsStreaming() ? "it is not streaming" : null;
     }
 
     /// Whether the leader has published a running server that standbys can stream from.
@@ -46,7 +47,8 @@ public final class MemberHealth {
         return isDisconnected(view, member) && !leaderServes(view);
     }
 
-    /// Of its replay behind the leader's last published position; zero where that is not known.
+    /// Returns how far the member's replay is behind the leader's last published position, or zero
+    /// if that is not known.
     public static long lagBytes(ClusterView view, @Nullable Member member) {
         if (member == null || member.equals(view.leaderMember())) {
             return 0;

@@ -66,8 +66,8 @@ final class BootstrapRules {
                 RuleId.FOREIGN_SYSTEM,
                 "its system identifier is %s, the cluster's is %s; nothing was changed. Move the"
                                 .formatted(own, cluster)
-                        + " directory away, or use another scope; after pg_upgrade remove the"
-                        + " former cluster from etcd first (tamada remove)");
+                        + " directory away, or use another scope; after pg_upgrade, first"
+                        + " remove the former cluster from etcd (tamada remove)");
     }
 
     /// Terminates the agent so that an operator investigates. A leader releases the leader lock
@@ -87,7 +87,7 @@ final class BootstrapRules {
             return stopFirst(
                     seen,
                     leads ? RuleId.LEADER_WITHOUT_DATA : RuleId.SERVER_WITHOUT_DATA,
-                    "its server still runs");
+                    "PostgreSQL is still running");
         }
         if (leads) {
             return new Decision(
@@ -121,7 +121,7 @@ final class BootstrapRules {
         silent.remove(seen.self().name().value());
         if (record != null && record.system() != null && record.leader() == null) {
             // This member never saw the member that created the cluster, so it has no name for it.
-            silent.add("whoever has led it");
+            silent.add("the former leader");
         }
         for (PeerReport peer : seen.peers()) {
             if (peer instanceof PeerReport.WithoutData) {
@@ -136,7 +136,9 @@ final class BootstrapRules {
         Member withData = runningWithData(seen, view);
         if (view.leader() != null || withData != null) {
             String because =
-                    withData == null ? "" : withData.name() + " has data and will say whose";
+                    withData == null
+                            ? ""
+                            : withData.name() + " has data, so its cluster takes precedence";
             return awaitsLeader(seen, because);
         }
         SortedSet<String> silent = notResponding(seen);
@@ -144,7 +146,8 @@ final class BootstrapRules {
             return waiting(
                     seen,
                     RuleId.CLUSTER_RECORDED,
-                    "it is not known whether %s still has data; to begin a new cluster without it, remove DATA_DIR.tamada"
+                    ("it is not known whether %s still has data; to create a new cluster"
+                                    + " anyway, remove DATA_DIR.tamada")
                             .formatted(String.join(", ", silent)));
         }
         if (seen.self().tags().neverLeads()) {
@@ -152,21 +155,22 @@ final class BootstrapRules {
             return waiting(
                     seen,
                     RuleId.BOOTSTRAP_AWAITED,
-                    "it is tagged nofailover, or has a failover_priority of zero or less, and may not"
-                            + " create the cluster");
+                    "this member is tagged nofailover, or has a failover_priority of"
+                            + " zero or less, and may not create the cluster");
         }
         if (!seen.self().createsCluster()) {
             return waiting(
                     seen,
                     RuleId.BOOTSTRAP_AWAITED,
-                    "it is for another member to create the cluster: this one has no section bootstrap,"
-                            + " or was set up to join");
+                    "another member must create the cluster, because this member has no"
+                            + " bootstrap section or was set up to join");
         }
         if (directory instanceof DataDirectory.Interrupted(String operation)
                 && (seen.config().remote() == null || operation.equals("rewind"))) {
             return awaitsLeader(
                     seen,
-                    "an interrupted %s is here; if a backup was restored over it, remove DATA_DIR.tamada/%s.unfinished"
+                    ("the data directory contains an interrupted %s; if a backup was"
+                                    + " restored over it, remove DATA_DIR.tamada/%s.unfinished")
                             .formatted(operation, operation));
         }
         if (seen.postgres().task() instanceof ServerTask.Failed failed
@@ -225,10 +229,10 @@ final class BootstrapRules {
     private static Decision initdb(Observation seen, ClusterView view, DataDirectory directory) {
         String overtaken = null;
         if (view.leader() != null) {
-            overtaken = view.leader().name() + " leads a cluster of this name already";
+            overtaken = view.leader().name() + " is already the leader of a cluster with this name";
         } else if (seen.config().remote() == null
                 && directory instanceof DataDirectory.Interrupted(String operation)) {
-            overtaken = "an interrupted " + operation + " is here";
+            overtaken = "the data directory contains an interrupted " + operation;
         }
         if (overtaken != null) {
             return new Decision(
@@ -270,15 +274,16 @@ final class BootstrapRules {
         if (upstream == null && seen.config().postgres().copiesWithoutLeader()) {
             return new Decision(
                     RuleId.BOOTSTRAP_FROM_REMOTE,
-                    "from what create_replica_methods restores",
+                    "using create_replica_methods",
                     Plans.alive(seen, Plans.instance(new PostgresCommand.CopyWithoutLeader())),
                     Plans.loopWait(seen));
         }
         if (upstream == null) {
             return new Decision(
                     RuleId.BOOTSTRAP_FAILED,
-                    "standby_cluster names no host, and none of its create_replica_methods does"
-                            + " without: there is nothing to make the first instance from",
+                    "standby_cluster has no host, and none of its"
+                            + " create_replica_methods works without one; set a host or such a"
+                            + " method",
                     Plans.alive(seen, new Action.AbandonInitialization()),
                     Plans.loopWait(seen));
         }
@@ -311,7 +316,7 @@ final class BootstrapRules {
         }
         Upstream upstream = Upstream.ofConnUrl(leader.connUrl());
         if (upstream == null) {
-            return awaitsLeader(seen, "the leader's conn_url cannot be read: " + leader.connUrl());
+            return awaitsLeader(seen, "the leader's conn_url is invalid: " + leader.connUrl());
         }
         if (halfRewound && RejoinRules.areRewindsExhausted(seen, leader)) {
             Decision spent =
@@ -368,13 +373,14 @@ final class BootstrapRules {
                 && (led || ClonePlan.whyCounts(seen, view) != null)) {
             return awaitsLeader(
                     seen,
-                    "it is recorded as %s (etcd key 'sync'), and a copy made without a leader may lack"
+                    ("this member is recorded as %s (etcd key 'sync'), and a copy made"
+                                            + " without a leader may lack")
                                     .formatted(
                                             led
                                                     ? "the synchronous leader"
                                                     : "a synchronous standby")
-                            + " what it had acknowledged; to give that up, turn synchronous_mode"
-                            + " off");
+                            + " commits that it acknowledged; to accept that loss, turn"
+                            + " synchronous_mode off");
         }
         if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);

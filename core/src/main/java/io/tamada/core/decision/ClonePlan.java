@@ -119,7 +119,7 @@ final class ClonePlan {
     static @Nullable Decision waiting(Observation seen, ClusterView view) {
         MemberName other = view.rebuilding();
         if (other != null && !other.equals(seen.self().name())) {
-            return waits(seen, other + " replaces its data at the moment");
+            return waits(seen, other + " is being re-cloned");
         }
         if (seen.knowledge().suspicion().isLeaderStale(view)) {
             return waits(seen, LocalKnowledge.StaleDcsSuspicion.LEADER_IS_STALE);
@@ -130,7 +130,7 @@ final class ClonePlan {
                         && leader.timeline() != null
                         && !leader.timeline().isBefore(view.history().current());
         if (!leaderIsWhole) {
-            return waits(seen, "the leader's copy is not known to be whole");
+            return waits(seen, "the leader is not known to be on the cluster's latest timeline");
         }
         String counts = whyCounts(seen, view);
         // The rebuild lock tells the leader which standby to remove from the `sync` key.
@@ -154,7 +154,8 @@ final class ClonePlan {
                         && view.sync() != null
                         && view.sync().lists(seen.self().name());
         return counts
-                ? "it is listed as a synchronous standby (etcd key 'sync'); the leader takes it off first"
+                ? "this member is listed as a synchronous standby (etcd key 'sync'), and"
+                        + " the leader must remove it from the list first"
                 : null;
     }
 }

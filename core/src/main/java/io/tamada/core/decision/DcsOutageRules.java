@@ -41,7 +41,9 @@ final class DcsOutageRules {
         if (seen.postgres().mayBePrimary() && seen.now().isAtOrAfter(demoteBy)) {
             return new Decision(
                     RuleId.STORE_SILENT_DEADLINE_REACHED,
-                    refusal == null ? because : because + "; without consent: " + refusal,
+                    refusal == null
+                            ? because
+                            : because + "; failsafe mode was not acknowledged: " + refusal,
                     List.of(Plans.instance(new PostgresCommand.Stop(StopMode.FAST))),
                     Plans.SOON);
         }
@@ -99,7 +101,7 @@ final class DcsOutageRules {
                     || !Plans.passed(seen, memory.startedAt(), seen.timing().retryTimeout())) {
                 return new Decision(RuleId.STORE_AWAITED_AT_START, because, List.of(), Plans.SOON);
             }
-            because += "; the configuration is the one that it had last";
+            because += "; using the last known configuration";
         }
         boolean startable =
                 seen.postgres().isDown()

@@ -33,7 +33,8 @@ final class LeaderlessRules {
     /// the race is decided.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private static final String REPAIRS_FIRST = "a primary that still runs may repair it first";
+    private static final String REPAIRS_FIRST =
+            "waiting one ttl, because a primary that is still running may repair etcd";
 
     private LeaderlessRules() {}
 
@@ -53,7 +54,7 @@ final class LeaderlessRules {
             // released because the other members are waiting for it.
             return new Decision(
                     RuleId.BOOTSTRAP_FAILED,
-                    "this member has data already",
+                    "this member already has data",
                     Plans.alive(seen, new Action.AbandonInitialization()),
                     Plans.NO_DELAY);
         }
@@ -77,7 +78,7 @@ final class LeaderlessRules {
         // the member that acquires the leader lock now will promote its own server.
         return new Decision(
                 RuleId.RACE_SERVER_NOT_READY,
-                "it may be a primary and holds no lease: stopping it",
+                "it may be a primary without the leader lock, so it is being stopped",
                 Plans.alive(seen, Plans.instance(new PostgresCommand.Stop(StopMode.IMMEDIATE))),
                 Plans.SOON);
     }
@@ -112,7 +113,8 @@ final class LeaderlessRules {
         if (seen.knowledge().suspicion().since() != null) {
             ClusterRecord record = seen.knowledge().record();
             if (record != null && status.timeline().isBefore(record.timeline())) {
-                return "its timeline %s is behind %s, which the cluster had reached before the store went back"
+                return ("its timeline %s is behind timeline %s, which the cluster had reached"
+                                + " before etcd was wiped or restored")
                         .formatted(status.timeline(), record.timeline());
             }
             for (PeerReport peer : seen.peers()) {
@@ -140,7 +142,7 @@ final class LeaderlessRules {
             ServerStatus status, MemberName other, @Nullable Timeline theirs) {
         return theirs == null || !status.timeline().isBefore(theirs)
                 ? null
-                : "its timeline %s is behind %s, on which %s has followed a later leader"
+                : "its timeline %s is behind timeline %s, on which %s has followed a later leader"
                         .formatted(status.timeline(), theirs, other);
     }
 
@@ -153,7 +155,8 @@ final class LeaderlessRules {
         if (waits != null) {
             // Replay is paused until a restart applies a higher parameter value. In this state, the
             // server could not be promoted either.
-            return Plans.stop(seen, RuleId.START_WITHOUT_LEADER, waits + ": stopping it first");
+            return Plans.stop(
+                    seen, RuleId.START_WITHOUT_LEADER, waits + ", so PostgreSQL is stopped first");
         }
         String consented = whyFailsafeAcknowledged(seen);
         if (consented != null) {
@@ -180,11 +183,13 @@ final class LeaderlessRules {
     static @Nullable String whyFailsafeAcknowledged(Observation seen) {
         Acknowledgement promise = seen.knowledge().acknowledgement();
         if (promise != null) {
-            return promise.leader() + " leads without a store; it has consented to that";
+            return promise.leader()
+                    + " is the leader in failsafe mode, and this member has acknowledged that";
         }
         Monotonic barred = seen.knowledge().barredUntil();
         return barred != null && seen.now().isBefore(barred)
-                ? "it has just started, and may have consented to a leader without a store before"
+                ? "its agent has just started, and the previous run may have acknowledged"
+                        + " a leader in failsafe mode"
                 : null;
     }
 
@@ -193,7 +198,7 @@ final class LeaderlessRules {
     static @Nullable String whyUnfit(Observation seen, ClusterView view) {
         Monotonic barred = seen.memory().raceBarredUntil();
         if (barred != null && seen.now().isBefore(barred)) {
-            return "it has just handed over because it could not start or promote its server";
+            return "it has just stepped down because it could not start or promote its server";
         }
         String problem = seen.postgres().storage().whyNoPrimary();
         if (problem != null) {
@@ -232,7 +237,8 @@ final class LeaderlessRules {
             if (member.isTamada()
                     && !member.name().equals(seen.self().name())
                     && (says == null ? mayRunAsPrimary(member, led) : says)) {
-                return "%s has lost the leader key, but not its lease, and may run as primary until a ttl has passed"
+                return ("%s has lost the leader lock but not its lease, and may run as a"
+                                + " primary for up to one ttl")
                         .formatted(member.name());
             }
         }
@@ -280,8 +286,9 @@ final class LeaderlessRules {
         }
         String what =
                 doubt != StaleDcsCheck.OUTDATED
-                        ? "the store has lost its record of the cluster"
-                        : "the store is older than what this member knows: revision %d and timeline %s, not %s"
+                        ? "etcd has lost its record of the cluster"
+                        : ("etcd is older than this member's record: it is at revision %d"
+                                        + " and timeline %s, but timeline %s is recorded")
                                 .formatted(
                                         view.revision(),
                                         view.history().current(),
@@ -301,8 +308,7 @@ final class LeaderlessRules {
                 : what
                         + ", and "
                         + few
-                        + "; to decide by hand, name the member that is to lead in the failover"
-                        + " key";
+                        + "; to choose the leader manually, name a member in the failover key";
     }
 
     /// Returns a reason to wait until one `ttl` has passed since the DCS was found to be stale.
@@ -324,14 +330,14 @@ final class LeaderlessRules {
         LoopMemory memory = seen.memory();
         if (situation.view().initialization() instanceof Initialization.Absent) {
             if (!situation.data().knownHere() && seen.config().remote() == null) {
-                return "it is a standby of an unknown primary, and no record says that this agent"
-                        + " has run it before; it is never promoted on adoption. If it belongs to a"
+                return "it is a standby of an unknown primary, and this agent has no record of"
+                        + " running it. Such a standby is never promoted. If it belongs to a"
                         + " cluster, correct scope";
             }
             Monotonic since = memory.uninitializedSince();
             if (since == null || !Plans.passed(seen, since, seen.timing().ttl())) {
-                return "the store has lost its record of the cluster; a primary that still runs"
-                        + " may restore it first";
+                return "etcd has lost its record of the cluster; a primary that is still"
+                        + " running may restore the record first";
             }
         }
         long lackedBytes = situation.view().status().optime().bytesSince(status.position());
@@ -340,9 +346,9 @@ final class LeaderlessRules {
             // After a shutdown of the whole cluster, the first member to start would win if it is
             // within `maximum_lag_on_failover`. That would discard what the last leader wrote after
             // the other members had stopped.
-            return "it has just started and lacks %d bytes of what the last leader wrote; whoever has"
+            return "it has just started and lacks %d bytes of the last leader's WAL; a member that has"
                             .formatted(lackedBytes)
-                    + " them may be starting too";
+                    + " this WAL may also be starting";
         }
         return LeaderRace.whyStandbyMayNotLead(
                 seen.self().name(),
@@ -361,7 +367,7 @@ final class LeaderlessRules {
                     ? acquire(seen, RuleId.BOOTSTRAP_TAKE_LEASE)
                     : new Decision(
                             RuleId.BOOTSTRAP_FAILED,
-                            withData.name() + " has data, and will say of which cluster",
+                            withData.name() + " has data, so its cluster takes precedence",
                             Plans.alive(seen, new Action.AbandonInitialization()),
                             Plans.NO_DELAY);
         }
@@ -388,9 +394,10 @@ final class LeaderlessRules {
             return waiting(
                     seen,
                     RuleId.RACE_NOT_OURS,
-                    "a backup is here that is to recover to a target (recovery_target), and the"
-                            + " cluster exists: it follows the next leader. To begin the cluster"
-                            + " anew from that point, remove it from etcd first (tamada remove)");
+                    "its data directory is a backup with a recovery target"
+                            + " (recovery_target), but the cluster exists, so it will follow the"
+                            + " next leader. To recreate the cluster from that target, first"
+                            + " remove it from etcd (tamada remove)");
         }
         if (seen.postgres().task() instanceof ServerTask.Failed failed) {
             Duration left = Plans.backOffLeft(seen, failed);
@@ -418,12 +425,14 @@ final class LeaderlessRules {
     private static @Nullable String whyOthersCount(Observation seen, ClusterView view) {
         Member running = BootstrapRules.runningWithData(seen, view);
         if (running != null) {
-            return running.name() + " has data, and will say of which cluster";
+            return running.name() + " has data, so its cluster takes precedence";
         }
         SortedSet<String> silent = BootstrapRules.notResponding(seen);
         return silent.isEmpty() || seen.knowledge().suspicion().kind() == StaleDcsCheck.REMOVED
                 ? null
-                : "a backup is here, and it is not known whether %s still has newer data; to begin a new cluster from the backup, remove DATA_DIR.tamada"
+                : ("the data directory is a restored backup, and it is not known whether"
+                                + " %s still has newer data; to create a new cluster from the backup,"
+                                + " remove DATA_DIR.tamada")
                         .formatted(String.join(", ", silent));
     }
 

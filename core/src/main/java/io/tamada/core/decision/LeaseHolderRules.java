@@ -90,7 +90,8 @@ final class LeaseHolderRules {
         return yieldLeadership(
                 seen,
                 RuleId.LEADER_SHUT,
-                "for %d s, and it is not full".formatted(since.until(seen.now()).toSeconds()));
+                "no new connection for %d s, although connection slots are free"
+                        .formatted(since.until(seen.now()).toSeconds()));
     }
 
     /// Stops the server in immediate mode so that another member can become the leader.
@@ -214,12 +215,12 @@ final class LeaseHolderRules {
                 : new Decision(
                         RuleId.LEADER_KEY_DOUBTED,
                         storeIsAt(view),
-                        List.of(new Action.ReleaseLease("the store has gone back")),
+                        List.of(new Action.ReleaseLease("etcd was restored to an older state")),
                         Plans.NO_DELAY);
     }
 
     private static String storeIsAt(ClusterView view) {
-        return "the store is at revision %d and timeline %s"
+        return "etcd is at revision %d and timeline %s"
                 .formatted(view.revision(), view.history().current());
     }
 
@@ -229,7 +230,10 @@ final class LeaseHolderRules {
         if (view.initialization() instanceof Initialization.InProgress && !lives) {
             // The new instance has to start as the primary that initdb created, with client
             // connections blocked.
-            return Plans.stop(seen, RuleId.BOOTSTRAP_START, "it runs as a standby: stopping it");
+            return Plans.stop(
+                    seen,
+                    RuleId.BOOTSTRAP_START,
+                    "it is running as a standby and is stopped first");
         }
         if (data.becomesPrimary()) {
             return recovers(seen, status);
@@ -244,7 +248,7 @@ final class LeaseHolderRules {
             // another member can become the leader. If no member can take over, a restart may
             // succeed where another promotion request would not.
             return yieldLeadership(
-                    seen, RuleId.LEADER_CANNOT_PROMOTE, reason + "; stopping the server");
+                    seen, RuleId.LEADER_CANNOT_PROMOTE, reason + "; stopping PostgreSQL");
         }
         if (seen.postgres().task()
                         instanceof
@@ -297,10 +301,11 @@ final class LeaseHolderRules {
         return waits == null
                 ? new Decision(
                         RuleId.BOOTSTRAP_START,
-                        "the backup recovers",
+                        "the restored backup is in recovery",
                         Plans.alive(seen),
                         Plans.shorter(Plans.loopWait(seen), Duration.ofSeconds(1)))
-                : Plans.stop(seen, RuleId.BOOTSTRAP_START, waits + ": stopping it first");
+                : Plans.stop(
+                        seen, RuleId.BOOTSTRAP_START, waits + ", so PostgreSQL is stopped first");
     }
 
     /// Returns whether a promotion may have to replay more WAL first. How much WAL an archive holds
@@ -507,7 +512,7 @@ final class LeaseHolderRules {
             return yieldLeadership(
                     seen,
                     RuleId.LEADER_HANDS_OVER,
-                    "the server has not answered for primary_start_timeout");
+                    "the server has not responded within primary_start_timeout");
         }
         ControlData control = seen.postgres().control();
         // A shutdown checkpoint can take arbitrarily long and reports no progress.
@@ -564,7 +569,7 @@ final class LeaseHolderRules {
                                             data.control().timeline(),
                                             leading.view().history().current())
                             : isReplaced
-                                    ? "a backup has taken the place of the leader's data"
+                                    ? "the leader's data was replaced by a backup"
                                     : lastFailure(seen);
             return new Decision(
                             RuleId.LEADER_HANDS_OVER,
@@ -654,8 +659,8 @@ final class LeaseHolderRules {
         return seen.postgres().task() instanceof ServerTask.Failed failed
                 ? failed.reason()
                 : seen.memory().raceBarredUntil() == null
-                        ? "primary_start_timeout has passed"
-                        : "its server had to be ended";
+                        ? "primary_start_timeout has expired"
+                        : "its server had to be stopped";
     }
 
     /// Returns whether the server has been unavailable for longer than `primary_start_timeout` and

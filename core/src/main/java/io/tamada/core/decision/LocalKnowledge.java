@@ -85,7 +85,7 @@ public record LocalKnowledge(
         /// The reason that is reported when a member refuses to discard data in order to follow a
         /// leader whose key is stale.
         static final String LEADER_IS_STALE =
-                "the store has gone back, and may name a leader of former times";
+                "etcd was wiped or restored, and may name an outdated leader";
 
         public static final StaleDcsSuspicion NONE =
                 new StaleDcsSuspicion(StaleDcsCheck.NONE, null, 0, false, null);

@@ -158,7 +158,8 @@ final class MaintenanceRules {
                 && !LeaseHolderRules.isProvisioned(seen)) {
             return new Decision(
                     RuleId.PAUSED_LEADER,
-                    "the cluster is not complete yet, and lets nobody in before the pause ends",
+                    "the cluster is not initialized yet, and accepts no clients until"
+                            + " the pause ends",
                     Plans.alive(seen),
                     Plans.loopWait(seen));
         }

@@ -96,7 +96,9 @@ final class PauseEndRules {
                 return null;
             }
         }
-        return "nobody leads, and the agent of %s, who led last, does not answer, while its server may still take writes; start that agent, or make sure that the server is down and end the pause yourself"
+        return ("there is no leader, and the agent of the last leader %s is unreachable, so its"
+                        + " server may still accept writes; start that agent, or make sure that its"
+                        + " server is down and run tamada resume")
                 .formatted(last);
     }
 }

@@ -177,7 +177,7 @@ final class RejoinRules {
                 ? pause
                 : new Decision(
                         RuleId.LEADER_NOT_READY,
-                        because + "; starting as a standby meanwhile",
+                        because + "; starting as a standby in the meantime",
                         Plans.alive(seen, Plans.instance(new PostgresCommand.StartAsStandby(null))),
                         Plans.shorter(Plans.loopWait(seen), StandbyRules.UNSETTLED));
     }
@@ -211,12 +211,14 @@ final class RejoinRules {
                             seen,
                             RuleId.REWIND_NOT_ALLOWED,
                             check == RewindCheck.FORKED
-                                    ? "it was primary on timeline %s itself, which pg_rewind cannot undo; set"
+                                    ? ("this member was itself a primary on timeline %s,"
+                                                            + " which pg_rewind cannot undo; set")
                                                     .formatted(leader.timeline())
-                                            + " remove_data_directory_on_diverged_timelines, or move the"
-                                            + " data directory away by hand"
-                                    : "set use_pg_rewind or remove_data_directory_on_diverged_timelines, or"
-                                            + " move the data directory away by hand ("
+                                            + " remove_data_directory_on_diverged_timelines, or"
+                                            + " move the data directory away"
+                                    : "set use_pg_rewind or"
+                                            + " remove_data_directory_on_diverged_timelines, or"
+                                            + " move the data directory away ("
                                             + check
                                             + ")")
                     .rejoining(seen, RejoinStep.STOPPED);
@@ -281,16 +283,17 @@ final class RejoinRules {
                                 seen,
                                 RuleId.REWIND_SPENT,
                                 lastFailure(seen)
-                                        + "; it is tried again every minute. Set remove_data_directory_on_rewind_failure, or move"
-                                        + " the data directory away by hand (mv DATA_DIR DATA_DIR.old), to"
-                                        + " have it cloned anew")
+                                        + "; retrying every minute. To re-clone this member,"
+                                        + " set remove_data_directory_on_rewind_failure, or"
+                                        + " move the data directory away (mv DATA_DIR"
+                                        + " DATA_DIR.old)")
                         .rejoining(seen, RejoinStep.STOPPED);
     }
 
     private static String lastFailure(Observation seen) {
         return seen.postgres().task() instanceof ServerTask.Failed failed
                 ? failed.reason()
-                : "it does not get on";
+                : "pg_rewind makes no progress";
     }
 
     /// Returns a decision to back off after a recent failure, or null when it is time for another

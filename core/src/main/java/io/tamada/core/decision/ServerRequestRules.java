@@ -108,7 +108,7 @@ final class ServerRequestRules {
         if (seen.postgres().task() instanceof ServerTask.Running) {
             return new Decision(
                     RuleId.PAUSED_MEMBER,
-                    "an order is carried out",
+                    "a restart or reinitialize request is in progress",
                     Plans.alive(seen),
                     POLL_INTERVAL);
         }

@@ -73,7 +73,8 @@ final class ServerTaskRules {
             List<Action> plan = new ArrayList<>();
             plan.add(Plans.instance(new PostgresCommand.Stop(StopMode.IMMEDIATE)));
             plan.addAll(Plans.alive(seen));
-            return new Decision(RuleId.DEPOSED_PRIMARY_STOPS, leader + " leads", plan, Plans.SOON);
+            return new Decision(
+                    RuleId.DEPOSED_PRIMARY_STOPS, leader + " is the leader", plan, Plans.SOON);
         }
         String hangs = SlowStop.why(seen);
         if (hangs != null) {
@@ -107,7 +108,7 @@ final class ServerTaskRules {
 
     /// Aborts a stalled start or stop that a previous run of the agent began.
     static Decision formerStartStalled(Observation seen) {
-        return stalled(seen, "a start or stop of an earlier life does not get on");
+        return stalled(seen, "a start or stop from a previous run of the agent makes no progress");
     }
 
     private static Decision stalled(Observation seen, String because) {

@@ -40,21 +40,21 @@ final class SlowStop {
         if (!seen.postgres().mayBePrimary()) {
             Duration timeout = seen.config().rejoin().progressTimeout();
             return Plans.passed(seen, since, timeout)
-                    ? "the standby has not stopped in %d s".formatted(timeout.toSeconds())
+                    ? "the standby has not stopped within %d s".formatted(timeout.toSeconds())
                     : null;
         }
         ControlData control = seen.postgres().control();
         if (control != null
                 && control.state() == ControlState.IN_PRODUCTION
                 && Plans.passed(seen, since, SESSIONS_END)) {
-            return "the shutdown checkpoint has not begun in %d s"
+            return "the shutdown checkpoint has not started within %d s"
                     .formatted(SESSIONS_END.toSeconds());
         }
         Duration limit = seen.config().primaryStopTimeout();
         return seen.config().synchronous().isOn()
                         && limit.isPositive()
                         && Plans.passed(seen, since, limit)
-                ? "primary_stop_timeout has passed"
+                ? "primary_stop_timeout has expired"
                 : null;
     }
 }

@@ -47,7 +47,8 @@ final class StandbyClusterRules {
         }
         String waits = status.whyReplayWaits();
         if (waits != null) {
-            return Plans.stop(seen, RuleId.STANDBY_LEADER_STARTS, waits + ": stopping it first");
+            return Plans.stop(
+                    seen, RuleId.STANDBY_LEADER_STARTS, waits + ", so PostgreSQL is stopped first");
         }
         Decision diverged = diverged(seen, status, remote);
         if (diverged != null) {
@@ -101,14 +102,15 @@ final class StandbyClusterRules {
         if (there == null) {
             return new Decision(
                     RuleId.STANDBY_LEADER_STARTS,
-                    "asking " + remote + " for its timeline first",
+                    "querying " + remote + " for its timeline first",
                     Plans.alive(seen),
                     Plans.SOON);
         }
         if (!there.answers() && wasLeader) {
             return new Decision(
                     RuleId.STANDBY_LEADER_STARTS,
-                    remote + " does not answer; nothing is streamed before its history is known",
+                    remote
+                            + " does not respond; streaming waits until its timeline history is known",
                     Plans.alive(seen, Plans.instance(new PostgresCommand.StartAsStandby(null))),
                     Plans.loopWait(seen));
         }
@@ -182,7 +184,7 @@ final class StandbyClusterRules {
                 ? Plans.stop(
                         seen,
                         RuleId.STANDBY_LEADER_REWINDS,
-                        "stopping it, to rewind it against " + remote)
+                        "stopping PostgreSQL to rewind it against " + remote)
                 : null;
     }
 
@@ -201,7 +203,10 @@ final class StandbyClusterRules {
             Observation seen, RemoteSource remote, Timeline timeline, List<Action> steps) {
         return new Decision(
                         RuleId.REWIND_NOT_ALLOWED,
-                        "this site and %s have each had a primary of their own on timeline %s, which pg_rewind cannot undo: stop the agents here, remove the cluster from etcd (tamada remove), and start them with empty data directories"
+                        ("this cluster and %s each had their own primary on timeline %s,"
+                                        + " which pg_rewind cannot undo; stop the agents of this cluster,"
+                                        + " remove it from etcd (tamada remove), and start the agents"
+                                        + " with empty data directories")
                                 .formatted(remote, timeline),
                         Plans.alive(seen, steps.toArray(Action[]::new)),
                         Plans.loopWait(seen))

@@ -25,7 +25,7 @@ final class StandbyRules {
     /// The reason for stopping a recovering backup. Such a server promotes itself without acquiring
     /// or waiting for the leader lock.
     static final String BACKUP_RECOVERS =
-            "a backup recovers here, and would become a primary by itself: stopping it";
+            "a restored backup is in recovery and would promote itself, so it is being stopped";
 
     private StandbyRules() {}
 
@@ -36,14 +36,15 @@ final class StandbyRules {
             plan.addAll(Plans.alive(seen));
             return new Decision(
                     RuleId.DEPOSED_PRIMARY_STOPS,
-                    following.leader().name() + " leads",
+                    following.leader().name() + " is the leader",
                     plan,
                     Plans.SOON);
         }
         if (seen.holdsInitialization()) {
             return new Decision(
                     RuleId.BOOTSTRAP_FAILED,
-                    following.leader().name() + " leads a cluster of this name already",
+                    following.leader().name()
+                            + " is already the leader of a cluster with this name",
                     Plans.alive(seen, new Action.AbandonInitialization()),
                     Plans.NO_DELAY);
         }
@@ -59,7 +60,8 @@ final class StandbyRules {
         return switch (seen.postgres().process()) {
             case ServerProcess.NotAnswering _ ->
                     StandbyStall.isStalled(seen)
-                            ? restart(seen, StopMode.IMMEDIATE, "its start or stop does not get on")
+                            ? restart(
+                                    seen, StopMode.IMMEDIATE, "its start or stop makes no progress")
                             : steady(seen, RuleId.STANDBY_NOT_READY, "")
                                     .rejoining(seen, RejoinTracker.receiving(seen));
             case ServerProcess.Answering(ServerStatus status) ->
@@ -113,7 +115,7 @@ final class StandbyRules {
             return Plans.stop(
                             seen,
                             RuleId.STANDBY_DIVERGED,
-                            "timeline %s at %s; %s leads on timeline %s"
+                            "timeline %s at %s; the leader %s is on timeline %s"
                                     .formatted(
                                             status.timeline(),
                                             status.position(),
@@ -126,12 +128,12 @@ final class StandbyRules {
             return standbyStall(seen, leader, target, status, unrecoverable);
         }
         if (right && StandbyStall.receivesNothing(seen, leader.view(), status)) {
-            return restart(seen, StopMode.FAST, "it receives nothing from " + target.name());
+            return restart(seen, StopMode.FAST, "it receives no WAL from " + target.name());
         }
         if (right && target.upstream() == null) {
             return new Decision(
                     RuleId.FOLLOWING,
-                    leader.name() + ", by way of the archive",
+                    leader.name() + ", through the WAL archive",
                     Plans.alive(seen),
                     Plans.loopWait(seen));
         }

@@ -32,7 +32,8 @@ final class StandbyStall {
         Duration timeout = seen.config().rejoin().progressTimeout();
         StandbyLag lag = rejoinState.lag();
         if (lag != null && lag.exceedsLimit(seen.now(), timeout)) {
-            return "it is %d MB or more behind the leader, more than tamada.rebuild_lag, and comes no nearer"
+            return ("it is at least %d MB behind the leader, which exceeds tamada.rebuild_lag,"
+                            + " and it is not catching up")
                     .formatted(lag.bytes() >> 20);
         }
         RecoveryProgress recoveryProgress = seen.postgres().recoveryProgress();
@@ -52,7 +53,7 @@ final class StandbyStall {
                             : "");
         }
         return rejoinState.stalls() >= STALL_ATTEMPTS && receivesNothing(seen, view, status)
-                ? "it receives nothing, though the upstream would send it WAL"
+                ? "it receives no WAL, although the upstream server has WAL to send"
                 : null;
     }
 
@@ -83,7 +84,7 @@ final class StandbyStall {
             return problem.reason();
         }
         return rejoinState.stalls() >= STALL_ATTEMPTS
-                ? "its recovery was started %d times and got no further"
+                ? "its recovery was started %d times and made no progress"
                         .formatted(rejoinState.stalls())
                 : null;
     }

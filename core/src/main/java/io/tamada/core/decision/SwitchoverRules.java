@@ -122,7 +122,7 @@ final class SwitchoverRules {
                 && !streams(seen, view, request, status)) {
             return new Decision(
                     RuleId.SWITCHOVER_PREPARES,
-                    request + ", which does not stream yet",
+                    request + ", which is not streaming yet",
                     Plans.alive(seen),
                     POLL_INTERVAL);
         }
@@ -192,8 +192,8 @@ final class SwitchoverRules {
         return new Decision(
                 RuleId.SWITCHOVER_CLEARED,
                 done
-                        ? "done: %s leads (%s)".formatted(self, request)
-                        : "%s: cannot be: %s".formatted(request, impossible),
+                        ? "completed: %s is the leader (%s)".formatted(self, request)
+                        : "%s: not possible: %s".formatted(request, impossible),
                 Plans.alive(seen, new Action.ClearFailover(request.revision())),
                 Plans.NO_DELAY);
     }
@@ -245,23 +245,23 @@ final class SwitchoverRules {
     private static @Nullable String whyWrong(Observation seen, FailoverRequest request) {
         MemberName self = seen.self().name();
         if (request.scheduledAt() != null && request.scheduledEpochMillis() == null) {
-            return "its time cannot be read; expected ISO 8601 with a zone";
+            return "the scheduled time is invalid; expected ISO 8601 with a time zone";
         }
         Duration dueIn = seen.requestDueIn();
         if (dueIn != null
                 && progress(seen, request) == null
                 && dueIn.plus(Plans.loopWait(seen).multipliedBy(STALE_AFTER_HALVES).dividedBy(2))
                         .isNegative()) {
-            return "its time has passed";
+            return "the scheduled time has passed";
         }
         if (request.leader() != null && !request.isLeader(self)) {
-            return self + " leads, not " + request.leader();
+            return self + " is the leader, not " + request.leader();
         }
         if (request.isCandidate(self)) {
-            return self + " leads already";
+            return self + " is already the leader";
         }
         return seen.config().pause() && request.candidate() == null
-                ? "in pause a candidate must be named"
+                ? "a candidate must be named while the cluster is paused"
                 : null;
     }
 
@@ -322,7 +322,7 @@ final class SwitchoverRules {
                             ? request.isLeader(self)
                             : request.isCandidate(peer.name());
             if (asked && SwitchoverCheck.isReady(peer)) {
-                return awaits(seen, request, peer.name() + " is asked to lead");
+                return awaits(seen, request, peer.name() + " is the requested candidate");
             }
         }
         long lackedBytes = view.status().optime().bytesSince(status.position());
@@ -332,7 +332,7 @@ final class SwitchoverRules {
             return awaits(
                     seen,
                     request,
-                    "it lacks %d bytes of what %s wrote last"
+                    "it lacks the last %d bytes of WAL that %s wrote"
                             .formatted(lackedBytes, request.leader()));
         }
         if (seen.config().pause()) {

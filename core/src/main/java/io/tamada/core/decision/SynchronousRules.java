@@ -171,7 +171,7 @@ final class SynchronousRules {
                 ? null
                 : new SyncPlan(
                         RuleId.SYNC_SETS_NAMES,
-                        "once more, the server has not taken them",
+                        "retrying, because the server has not applied the setting",
                         server,
                         List.of(),
                         Plans.SOON);
@@ -191,15 +191,15 @@ final class SynchronousRules {
         }
         SyncState published = view.sync();
         if (published == null || !published.isLeader(seen.self().name())) {
-            return "the store does not name this leader yet";
+            return "the sync key in etcd does not name this leader yet";
         }
         boolean alone = published.standbys().isEmpty();
         if (alone && target.waitsForAnyone()) {
-            return "synchronous_mode_strict: no synchronous standby has what was recovered";
+            return "synchronous_mode_strict is on, and no synchronous standby has the recovered commits";
         }
         return Overlap.hasCaughtUp(published, caughtUp)
                 ? null
-                : "not enough of %s have what was recovered".formatted(published.standbys());
+                : "not enough of %s have the recovered commits".formatted(published.standbys());
     }
 
     /// Prepares and starts a promotion in synchronous mode. This member may have replayed commits

@@ -11,19 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Who may take a vacant leader key (Patroni's race, table B of its contract).
+/// Decides which members may acquire a free leader lock, following the rules of Patroni's leader
+/// race.
 ///
-/// Intuition: everybody who is not held back tries, and the store lets one win; so the rules only
-/// have to hold back those whose promotion would lose data or break a promise. Every answer is
-/// the reason why not, in words for an operator, or null when nothing speaks against it. What
-/// scripts look for in the log is in Patroni's words.
+/// Every eligible member tries to acquire the lock, and etcd lets one of them win. The rules
+/// therefore only have to exclude members whose promotion would lose data or break a guarantee.
+/// Each method returns the reason for the exclusion, or null if the member is eligible. Reasons
+/// that scripts search for in the log use Patroni's wording.
 public final class LeaderRace {
 
     private LeaderRace() {}
 
-    /// For a running standby.
+    /// Returns why a running standby is not eligible.
     ///
-    /// @param peers what the other members said when they were asked just now.
+    /// @param peers the responses of the other members to the latest status query.
     public static @Nullable String whyStandbyMayNotLead(
             MemberName self,
             MemberTags tags,
@@ -34,7 +35,7 @@ public final class LeaderRace {
         return whyStandbyMayNotLead(self, tags, config, view, own, peers, LagLimit.BOUNDED);
     }
 
-    /// Whether `maximum_lag_on_failover` counts; not where somebody has asked for a failover.
+    /// Whether `maximum_lag_on_failover` applies. It does not apply to a requested failover.
     public enum LagLimit {
         BOUNDED,
         ANY
@@ -78,13 +79,12 @@ public final class LeaderRace {
         return SyncRace.whyTooFewVotes(self, config, view, notAhead, unknown);
     }
 
-    /// What its own data say against a standby, whatever the others have: how far it lags behind
-    /// the position that the leader last published, and its timeline.
+    /// Returns why a standby's own data disqualifies it: its lag behind the leader's last published
+    /// position, or its timeline.
     ///
-    /// The bound limits what an asynchronous failover may lose. Where the key `sync` counts nothing
-    /// that was acknowledged is lost, whatever the leader had written besides; and those whom it
-    /// lists may be the only ones that can ever lead, so the bound would keep them waiting for a
-    /// dead leader.
+    /// The lag limit bounds what an asynchronous failover may lose. While the `sync` key applies,
+    /// no acknowledged commit is lost, whatever else the leader wrote. The listed standbys may also
+    /// be the only eligible members, so the limit would keep them waiting for a dead leader.
     public static @Nullable String whyTooFarBehind(
             ClusterConfig config, ClusterView view, ServerStatus own, LagLimit lag) {
         long lagBytes = view.status().optime().bytesSince(own.position());
@@ -100,8 +100,8 @@ public final class LeaderRace {
                 : null;
     }
 
-    /// For a server that runs as primary while there is no leader: the lease has run out or the
-    /// key was deleted, and nobody has taken it yet.
+    /// Returns why a running primary may not acquire the free leader lock, after its lease has
+    /// expired or the key was deleted.
     public static @Nullable String whyPrimaryMayNotContinue(
             MemberName self,
             ClusterConfig config,
@@ -121,14 +121,14 @@ public final class LeaderRace {
                     && answered.runsAsPrimary()
                     && answered.timeline() != null
                     && answered.timeline().isAfter(own.timeline())) {
-                return "%s runs as primary on the newer timeline %s"
+                return "%s is running as a primary on the newer timeline %s"
                         .formatted(answered.name(), answered.timeline());
             }
         }
         return null;
     }
 
-    /// What holds a member back whatever its data are.
+    /// Returns why a member is not eligible, regardless of its data.
     public static @Nullable String whyMemberMayNotLead(
             MemberTags tags, ClusterConfig config, ClusterView view) {
         if (tags.neverLeads()) {
@@ -138,11 +138,14 @@ public final class LeaderRace {
         return null;
     }
 
-    /// @param counts whether its data matter; that it runs as a primary always does.
+    /// Returns why the peer takes precedence over this member.
+    ///
+    /// @param counts whether the peer's WAL position matters. A peer that runs as a primary always
+    ///     takes precedence.
     private static @Nullable String whyBehind(
             MemberTags tags, ServerStatus own, PeerReport.Answered peer, boolean counts) {
         if (peer.runsAsPrimary()) {
-            return peer.name() + " answers and runs as primary";
+            return peer.name() + " is reachable and running as a primary";
         }
         if (!counts || peer.tags().neverLeads() || peer.watchdogFailed()) {
             return null;
@@ -165,8 +168,8 @@ public final class LeaderRace {
         return null;
     }
 
-    /// A newer timeline outranks any position on an older one: what the older one has in excess
-    /// was given up by the failover that began the newer one.
+    /// A newer timeline outranks any position on an older one. The extra WAL on the older timeline
+    /// was abandoned by the failover that started the newer one.
     static int compare(PeerReport.Answered peer, ServerStatus own) {
         Timeline timeline = peer.timeline();
         if (timeline != null && !timeline.equals(own.timeline())) {

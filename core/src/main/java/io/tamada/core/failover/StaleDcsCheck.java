@@ -12,39 +12,40 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the store knows less of the cluster than this member has recorded.
+/// Whether etcd knows less about the cluster than this member has recorded.
 ///
-/// A store that was wiped or restored from an old snapshot says nothing of writes that were
-/// acknowledged since. What it lacks, the members have to tell: a majority of those that were
-/// recorded meets any member that took part in the last change of leader, and the most advanced of
-/// them wins.
+/// An etcd that was wiped or restored from an old snapshot knows nothing about the writes that were
+/// acknowledged since. The members have to supply that information. A majority of the recorded
+/// members includes one that took part in the last change of leader, and the most advanced of them
+/// wins.
 public enum StaleDcsCheck {
     NONE,
 
-    /// It shows no cluster, but there was one, or one was begun.
+    /// etcd shows no cluster, but a cluster existed or was being bootstrapped.
     WIPED,
 
-    /// The same, and it is no older than it was: somebody has removed the cluster's keys, as the
-    /// command `remove` does.
+    /// etcd shows no cluster, but its revision has not regressed. The cluster's keys were deleted,
+    /// for example by `tamada remove`.
     REMOVED,
 
-    /// It shows the cluster as it was before its newest timeline, or before a revision that it had
-    /// reached already. Linearizable readings never go back.
+    /// etcd shows the cluster as it was before its newest timeline, or at a lower revision than
+    /// before. Linearizable reads never regress otherwise.
     OUTDATED;
 
     /// @param hasGoneBack whether a revision is lower than one that was read before.
     public static StaleDcsCheck of(
             ClusterView view, @Nullable ClusterRecord record, boolean hasGoneBack) {
         if (record == null || record.system() == null) {
-            // It was in no cluster yet, but it has seen the store: what was begun there may live.
+            // This member has not been in a cluster yet, but a cluster that was being bootstrapped
+            // when it last read etcd may be running.
             return hasGoneBack && !(view.initialization() instanceof Initialization.Done)
                     ? WIPED
                     : NONE;
         }
         return switch (view.initialization()) {
             case Initialization.Absent() -> hasGoneBack ? WIPED : REMOVED;
-            // The cluster is older than that: it has been emptied, or restored to its first
-            // moments.
+            // The cluster is already initialized, so etcd was wiped or restored to the time of the
+            // bootstrap.
             case Initialization.InProgress _ -> hasGoneBack ? OUTDATED : NONE;
             case Initialization.Done(SystemIdentifier system) ->
                     system.equals(record.system())
@@ -55,14 +56,14 @@ public enum StaleDcsCheck {
         };
     }
 
-    /// Why a member that may not lead itself has to be heard all the same; null when none has more
-    /// than may be given up.
+    /// Returns why an ineligible member that is ahead prevents a promotion, or null if no such
+    /// member is ahead by more than the permitted loss.
     ///
-    /// Intuition: usually the `status` and `sync` keys say how far the last leader came, and a
-    /// member that never leads is left out of the race. A store that has lost those keys leaves
-    /// only the members' own word.
+    /// Normally the `status` and `sync` keys record the last leader's position, and ineligible
+    /// members are left out of the race. If etcd has lost those keys, only the positions that the
+    /// members report remain.
     ///
-    /// @param own the server of the member that would lead.
+    /// @param own the server of the member that would become the leader.
     public static @Nullable String whyBehindBarred(
             ServerStatus own, List<PeerReport> peers, ClusterConfig config) {
         long bound = config.synchronous().isOn() ? 0 : config.maximumLagOnFailoverBytes();
@@ -72,7 +73,7 @@ public enum StaleDcsCheck {
                     && LeaderRace.compare(answered, own) > 0
                     && (!own.timeline().equals(answered.timeline())
                             || answered.position().bytesSince(own.position()) > bound)) {
-                return "%s may not lead, but is ahead: timeline %s, %s; own: timeline %s, %s"
+                return "%s is not eligible, but is ahead: timeline %s, %s; this member: timeline %s, %s"
                         .formatted(
                                 answered.name(),
                                 answered.timeline() == null
@@ -86,14 +87,14 @@ public enum StaleDcsCheck {
         return null;
     }
 
-    /// Why the members that answer are too few to judge who is the most advanced; null when they
-    /// are enough.
+    /// Returns why too few members respond to determine the most advanced one, or null if there are
+    /// enough.
     ///
-    /// Intuition: whoever has all acknowledged commits must be among them. With asynchronous
-    /// replication nobody need have them all, and a majority is asked for so that two halves never
-    /// decide apart. In synchronous mode the leader and the standbys of the lost `sync` key have
-    /// them: one standby at least where the mode is strict, and perhaps the leader alone where it
-    /// is not.
+    /// A member that has all acknowledged commits must be among them. With asynchronous replication
+    /// no member is guaranteed to have them all, and a majority is required so that two partitions
+    /// never decide separately. In synchronous mode, the leader and the standbys of the lost `sync`
+    /// key have them. That includes at least one standby in strict mode, and possibly only the
+    /// leader otherwise.
     public static @Nullable String whyTooFew(
             ClusterRecord record,
             MemberName self,
@@ -105,7 +106,7 @@ public enum StaleDcsCheck {
         for (PeerReport peer : peers) {
             boolean isKnown =
                     switch (peer) {
-                        // While it replays its own WAL there is nothing to compare.
+                        // A member that is replaying its local WAL has no position to compare yet.
                         case PeerReport.Answered answered -> !answered.replaysOwn();
                         case PeerReport.WithoutData _ -> true;
                         case PeerReport.Unreachable _ -> false;
@@ -120,7 +121,7 @@ public enum StaleDcsCheck {
         }
         return missing.size() <= mayMiss
                 ? null
-                : "%d of %d recorded members answer, %d are needed; missing: %s"
+                : "%d of %d recorded members respond, but %d are needed; missing: %s"
                         .formatted(
                                 recorded - missing.size(),
                                 recorded,

@@ -9,22 +9,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the race that synchronous mode decides (tables B and C of Patroni's contract).
+/// The part of the leader race that depends on synchronous mode.
 ///
-/// Intuition: the `sync` key says which sets of standbys have every acknowledged commit between
-/// them. A new leader is in such a set, has asked the others of it, and found nobody ahead.
-/// The leader that wrote the key has everything itself.
+/// The `sync` key defines which sets of standbys together have every acknowledged commit. A new
+/// leader must be in such a set, must have queried the other members of the set, and must have
+/// found none of them ahead. The leader that wrote the key has every commit itself.
 public final class SyncRace {
 
     private SyncRace() {}
 
-    /// The content of the key, if it counts: null when synchronous mode is off, or no leader has
-    /// written the key since it was turned on, so that nothing is promised yet.
+    /// Returns the content of the `sync` key if it applies. Returns null if synchronous mode is
+    /// off, or if no leader has written the key since the mode was turned on, so that nothing is
+    /// guaranteed yet.
     static @Nullable SyncState active(ClusterConfig config, ClusterView view) {
         return config.synchronous().isOn() ? view.sync() : null;
     }
 
-    /// Why this member may not lead whatever its data are; null when it may.
+    /// Returns why this member is not eligible, regardless of its data, or null if it is eligible.
     public static @Nullable String whyForbidden(
             MemberName self, ClusterConfig config, ClusterView view) {
         SyncState sync = active(config, view);
@@ -35,27 +36,28 @@ public final class SyncRace {
         if (sync.lists(self) || (quorumMode && !sync.standbys().isEmpty())) {
             return null;
         }
-        return "it is no synchronous standby: the store lists %s for the leader %s (etcd key 'sync')"
+        return "it is not a synchronous standby: etcd lists %s for the leader %s (etcd key 'sync')"
                 .formatted(
                         sync.standbys().isEmpty() ? "none" : String.join(", ", sync.standbys()),
                         sync.leader());
     }
 
-    /// Why this running primary may not go on; null when it may. Only the leader that is recorded
-    /// has kept the promise; another one may have been promoted, and acknowledged, since.
+    /// Returns why this running primary may not continue, or null if it may. Only the recorded
+    /// leader upholds the guarantee, because another member may have been promoted and may have
+    /// acknowledged commits since.
     static @Nullable String whyPrimaryForbidden(
             MemberName self, ClusterConfig config, ClusterView view) {
         SyncState sync = active(config, view);
         return sync == null || sync.isLeader(self)
                 ? null
-                : "the store records %s as the synchronous leader (etcd key 'sync')"
+                : "etcd records %s as the synchronous leader (etcd key 'sync')"
                         .formatted(sync.leader());
     }
 
-    /// Whether this peer's word counts when members compare their data. Without a quorum every
-    /// listed standby has everything, so others need not be waited for, even if they are ahead by
-    /// commits that nobody was told of; and the same is true of the leader that was, unless we are
-    /// it.
+    /// Returns whether this peer's position matters when members compare their data. Without a
+    /// quorum, every listed standby has all acknowledged commits. Other members can then be
+    /// ignored, even if they are ahead by unacknowledged commits. The same applies to the former
+    /// leader, unless it is this member.
     static boolean counts(
             MemberName self, MemberName peer, ClusterConfig config, ClusterView view) {
         SyncState sync = active(config, view);
@@ -65,17 +67,18 @@ public final class SyncRace {
         if (sync.isLeader(peer)) {
             return false;
         }
-        // Where the key lists nobody, nobody but its leader may lead, and waits for no one.
+        // If the key lists no standby, only its leader is eligible, and that leader waits for no
+        // other member.
         boolean anybody =
                 config.synchronous().mode() == SynchronousMode.QUORUM && !sync.standbys().isEmpty();
         return anybody || sync.lists(peer);
     }
 
-    /// Why there are not votes enough; null when there are.
+    /// Returns why there are too few votes, or null if there are enough.
     ///
-    /// @param notAhead the peers that answered and are not ahead of us.
-    /// @param unknown the peers that answered and do not know yet how far they reach: what they
-    ///     have confirmed may be ahead of us, so they have no vote.
+    /// @param notAhead the peers that responded and are not ahead of this member.
+    /// @param unknown the peers that responded but do not know the end of their WAL yet. They may
+    ///     be ahead of this member, so they have no vote.
     static @Nullable String whyTooFewVotes(
             MemberName self,
             ClusterConfig config,
@@ -94,7 +97,7 @@ public final class SyncRace {
             return null;
         }
         String why =
-                "it has %d of the %d votes of %s that the quorum asks for (etcd key 'sync')"
+                "it has %d of the %d votes of %s that the quorum requires (etcd key 'sync')"
                         .formatted(
                                 Math.max(0, votes),
                                 sync.quorum() + (sync.lists(self) ? 0 : 1),
@@ -107,8 +110,7 @@ public final class SyncRace {
         return replaying.isEmpty()
                 ? why
                 : why
-                        + "; still to replay the WAL that was there when the server started, and"
-                        + " without a vote until then: "
+                        + "; these members cannot vote until they have replayed their local WAL: "
                         + replaying;
     }
 }

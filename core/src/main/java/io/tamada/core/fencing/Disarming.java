@@ -7,12 +7,12 @@ import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.time.Monotonic;
 
-/// When the outer rungs of the ladder may be told to stand down.
+/// Decides when the guard and the watchdog may be disarmed.
 ///
-/// "It does not look like a primary" is not enough (a watchdog that was disarmed while backends
-/// were still committing has cost a primary its fencing elsewhere, Patroni issue 3639): either no
-/// process of the instance is left, or the server has said that it is in recovery, asked after
-/// everything that might have ended that.
+/// It is not enough that the server does not look like a primary, because its backends may still be
+/// committing, and would then run without fencing. Either no process of the server may be left, or
+/// the server must have reported that it is in recovery after every operation that could have ended
+/// recovery.
 public final class Disarming {
 
     private Disarming() {}

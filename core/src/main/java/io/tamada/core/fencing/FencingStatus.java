@@ -4,38 +4,39 @@ import io.tamada.core.time.Monotonic;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How the rungs of the fencing ladder outside the agent's process stand.
+/// The state of the fencing layers outside the agent's process.
 ///
-/// @param guard the process that ends the server when the deadline passes, whatever has become of
-///     the agent.
+/// @param guard the process that stops the server at the deadline, even if the agent has failed.
 /// @param watchdog the kernel's watchdog, which resets the machine.
 public record FencingStatus(Layer guard, Layer watchdog) {
 
-    /// Whether a rung is wanted; the words are Patroni's for its watchdog.
+    /// Whether a fencing layer is used. The values are those of Patroni's watchdog setting.
     public enum FencingMode {
         OFF,
-        /// Used where it is there; its absence is told and otherwise borne.
+        /// The layer is used if it is available. Its absence is reported and tolerated.
         AUTOMATIC,
-        /// A member without it may not lead.
+        /// A member without this layer may not be the leader.
         REQUIRED
     }
 
     public enum LayerState {
         OFF,
-        /// There, and standing down.
+        /// The layer is available and disarmed.
         READY,
-        /// There, with a deadline.
+        /// The layer is available and has a deadline.
         ARMED,
-        /// The deadline has passed: nothing of the instance may live.
+        /// The deadline has passed, so no process of the server may keep running.
         FIRED,
-        /// Wanted and not there.
+        /// The layer is configured but not available.
         UNAVAILABLE
     }
 
-    /// @param reason why it is unavailable, in words for an operator; null when it is not.
-    /// @param missingSince since when it is unavailable; null when it is not.
-    /// @param kills how many processes it has killed.
-    /// @param repairs how often it had to be started anew.
+    /// The state of one fencing layer.
+    ///
+    /// @param reason why the layer is unavailable; null if it is available.
+    /// @param missingSince when the layer became unavailable; null if it is available.
+    /// @param kills how many processes the layer has killed.
+    /// @param repairs how often the layer had to be restarted.
     public record Layer(
             FencingMode mode,
             LayerState state,
@@ -58,20 +59,19 @@ public record FencingStatus(Layer guard, Layer watchdog) {
 
     public static final FencingStatus OFF = new FencingStatus(Layer.OFF, Layer.OFF);
 
-    /// Why a member that stands so may not lead, in words for an operator; null when nothing
-    /// speaks against it.
+    /// Returns why the state of fencing makes this member ineligible, or null if it does not.
     public @Nullable String whyMayNotLead() {
         if (guard.isNeededAndMissing()) {
-            return "guard is required and not there: " + guard.reason();
+            return "the guard is required but unavailable: " + guard.reason();
         }
         if (watchdog.isNeededAndMissing()) {
-            return "watchdog is required and not there: " + watchdog.reason();
+            return "the watchdog is required but unavailable: " + watchdog.reason();
         }
         return null;
     }
 
-    /// Whether a rung that is required has been missing for so long that it will not come back by
-    /// itself.
+    /// Returns whether a required layer has been unavailable for so long that it is not expected to
+    /// recover.
     public boolean isPermanentlyMissing(Monotonic now, Duration timeout) {
         return isMissingFor(guard, now, timeout) || isMissingFor(watchdog, now, timeout);
     }

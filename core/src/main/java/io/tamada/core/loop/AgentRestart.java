@@ -34,20 +34,22 @@ public final class AgentRestart {
             return "etcd does not answer";
         }
         if (last.postgres().task() instanceof ServerTask.Running) {
-            return "an operation on the server is under way";
+            return "an operation on the server is in progress";
         }
         if (!last.postgres().mayBePrimary() || last.config().pause()) {
             return null;
         }
         if (last.fencing().guard().state() != FencingStatus.LayerState.ARMED
                 && last.fencing().watchdog().state() != FencingStatus.LayerState.ARMED) {
-            return "neither guard nor watchdog would end this primary if no agent came back";
+            return "neither the guard nor the watchdog would fence this primary if the new"
+                    + " agent failed to start";
         }
         return term == null
                         || term.timing()
                                 .quitBy(term.mayWriteUntil())
                                 .isBefore(now.plus(SUCCESSOR_NEEDS))
-                ? "the lease leaves a successor too little time; `tamada restart-agent` makes it longer for a moment"
+                ? "the lease leaves the new agent too little time; use `tamada"
+                        + " restart-agent`, which extends the lease temporarily"
                 : null;
     }
 

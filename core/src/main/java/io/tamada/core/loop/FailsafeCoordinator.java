@@ -105,7 +105,7 @@ final class FailsafeCoordinator {
             Duration timeout) {
         Monotonic sentAt = time.now();
         if (!deadline.covers(sentAt)) {
-            refusal = "it was too late to ask";
+            refusal = "the write deadline passed before the members could be contacted";
             return false;
         }
         Duration good = timing.ttl();
@@ -193,9 +193,9 @@ final class FailsafeCoordinator {
             return null;
         }
         FailsafeState.Acknowledgement promise = ports.failsafeState().acknowledgement(now);
-        return "it has consented to the leadership of "
+        return "this member has acknowledged "
                 + (promise == null ? "another member" : promise.leader().value())
-                + " without a store";
+                + " as the leader in failsafe mode";
     }
 
     void renewed() {

@@ -43,7 +43,7 @@ final class Ineligibility {
         ServerStatus status = seen.postgres().status();
         if (status == null || !status.inRecovery()) {
             return status != null && seen.lease() instanceof LeaderLease.HeldByOther
-                    ? "its server runs as a primary beside the leader"
+                    ? "its server is running as a primary although another member is the leader"
                     : null;
         }
         return LeaderRace.whyTooFarBehind(seen.config(), view, status, LeaderRace.LagLimit.BOUNDED);
@@ -83,9 +83,9 @@ final class Ineligibility {
             String way =
                     switch (rejoin.step()) {
                         case STREAM, RESTORE -> null;
-                        case REWIND -> "its data have to be rewound first";
-                        case RECLONE -> "its data are to be replaced by a new copy";
-                        case STOPPED -> "it has stopped on its way back";
+                        case REWIND -> "it must be rewound first";
+                        case RECLONE -> "it must be re-cloned first";
+                        case STOPPED -> "it cannot rejoin the cluster";
                     };
             if (way != null) {
                 return rejoin.reason().isEmpty() ? way : way + ": " + rejoin.reason();
@@ -97,7 +97,7 @@ final class Ineligibility {
         return switch (postgres.process()) {
             case ServerProcess.Answering _ -> null;
             case ServerProcess.NotAnswering(_, boolean stopping, _) ->
-                    stopping ? "its server is stopping" : "its server does not answer yet";
+                    stopping ? "its server is stopping" : "its server is not responding yet";
             case ServerProcess.Down _ ->
                     postgres.task()
                                             instanceof
@@ -109,7 +109,7 @@ final class Ineligibility {
                                     && (kind == ServerTask.TaskKind.START_AS_STANDBY
                                             || kind == ServerTask.TaskKind.START_AS_PRIMARY)
                             ? "its server does not start: " + reason
-                            : "its server does not run";
+                            : "its server is not running";
         };
     }
 }

@@ -202,8 +202,8 @@ final class KnownNodes {
         places.computeIfAbsent(host, _ -> new TreeSet<>()).add(node);
     }
 
-    /// Returns the number of listed hosts, or zero if no list contains a live node (rule D1 in ADR
-    /// 0015). If no discovery source is configured, only this node is counted.
+    /// Returns the number of listed hosts, or zero if no list contains a live node. If no discovery
+    /// source is configured, only this node is counted.
     int listed(ThisNode me) {
         if (answers.isEmpty()) {
             return 1;

@@ -34,7 +34,7 @@ final class PlanRunner {
 
     /// The minimum timeout of a call, however close the deadline is.
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofMillis(100);
-    private static final String TOO_LATE = "the lease does not cover this moment";
+    private static final String TOO_LATE = "the lease is not confirmed for the current time";
 
     private final ClusterStore store;
     private final PostgresControl postgres;

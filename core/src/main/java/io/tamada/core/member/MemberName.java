@@ -1,12 +1,13 @@
 package io.tamada.core.member;
 
-/// The name of a member, unique in its cluster; the last part of its key in the store.
+/// The name of a member. It is unique in the cluster, and is the last part of the member's key in
+/// etcd.
 public record MemberName(String value) implements Comparable<MemberName> {
 
     public MemberName {
         if (value.isEmpty() || value.indexOf('/') >= 0) {
             throw new IllegalArgumentException(
-                    "a member name is not empty and has no slash: '" + value + "'");
+                    "a member name must not be empty or contain a slash: '" + value + "'");
         }
     }
 

@@ -64,7 +64,7 @@ public final class AbsenceWatch {
             for (DiscoveryResult.Location location : listed.locations()) {
                 present.addAll(places.getOrDefault(location.host(), Collections.emptySortedSet()));
             }
-            // Rule D1: a list without anybody who lives says nothing.
+            // A list that contains no live node is no evidence of absence.
             if (present.stream().noneMatch(alive::contains)) {
                 continue;
             }

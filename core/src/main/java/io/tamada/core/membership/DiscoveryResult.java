@@ -8,8 +8,8 @@ public sealed interface DiscoveryResult {
     /// The source, as it is named in the configuration; never with a secret in it.
     String source();
 
-    /// Well-formed, about our application, of a sane size. Whether it is *good* also depends on
-    /// whom it names (rule D1).
+    /// A well-formed list for this application, of a reasonable size. It is trusted only if it also
+    /// contains a live node.
     record Listed(String source, List<Location> locations) implements DiscoveryResult {
         public Listed {
             locations = List.copyOf(locations);

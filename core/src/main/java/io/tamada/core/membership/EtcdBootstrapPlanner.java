@@ -11,17 +11,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A node's own way into etcd: go on with what is there, join those who have a cluster, found one
-/// where nobody has, or wait.
+/// Decides how this node enters etcd: it resumes with its existing data, joins an existing cluster,
+/// creates a cluster if none exists, or waits.
 ///
-/// Why there is no second founder: a node writes down whom it has chosen before it tells, and takes
-/// the choice back only when the chosen one has itself chosen a lower id, which it never takes back
-/// in turn. Who founds has at least {@link MembershipSettings#founders()} nodes behind it. Where
-/// fewer than twice as many are started at first, two such groups share a node, and that one has
-/// chosen once.
+/// There cannot be two founders. A node records its choice of founder before it announces the
+/// choice. It withdraws the choice only if the chosen node has itself chosen a lower ID, and that
+/// node never reverts to itself. A founder has the support of at least
+/// {@link MembershipSettings#founders()} nodes. If fewer than twice as many nodes are started at
+/// first, any two such groups share a node, and that node has chosen only once.
 public final class EtcdBootstrapPlanner {
 
-    /// So often in a row a cluster has to answer without our member before its data are given up.
+    /// The cluster must be read this many times in a row without this node's member before the
+    /// local data is abandoned.
     static final int PROOFS = 3;
 
     private final EtcdBootstrapFacts facts;
@@ -45,7 +46,7 @@ public final class EtcdBootstrapPlanner {
         };
     }
 
-    /// Who leaves runs its member until the others have removed it.
+    /// A leaving node runs its etcd member until the other nodes have removed it.
     private boolean hasLeft() {
         List<EtcdMember> members = facts.members();
         return facts.leavePublished()
@@ -54,7 +55,7 @@ public final class EtcdBootstrapPlanner {
                 && (facts.disk() != DiskState.DATA || facts.missing() >= PROOFS);
     }
 
-    // --- There are data of a member ---
+    // --- The node has etcd data ---
 
     private EtcdBootstrapPlan withData() {
         KnownCluster known = facts.known();
@@ -67,8 +68,9 @@ public final class EtcdBootstrapPlanner {
                 return resume("");
             }
             if (facts.missing() < PROOFS) {
-                // Two that were cut away by the operator's word, and come back together, would be a
-                // majority of what their data say: a second etcd of the same cluster.
+                // Two nodes that an operator has removed, and that come back together, would be a
+                // majority according to their own data. They would form a second etcd for the same
+                // cluster.
                 return planOf(
                         MembershipRule.MISSED,
                         facts.missing() + " of " + PROOFS + " times",
@@ -76,20 +78,21 @@ public final class EtcdBootstrapPlanner {
             }
             return planOf(
                     MembershipRule.SETS_ASIDE,
-                    "the cluster has removed our member",
+                    "the etcd cluster has removed this node's member",
                     new BootstrapAction.SetAside(
                             "cluster "
                                     + Long.toHexString(known.clusterId())
-                                    + " has answered "
+                                    + " has confirmed "
                                     + facts.missing()
-                                    + " times, by a majority of its members, without member "
+                                    + " times, with a majority of its members, that it"
+                                    + " does not contain member "
                                     + Long.toHexString(known.memberId()),
                             known.clusterId()));
         }
         return elsewhere(known);
     }
 
-    /// Only those we knew as members can say that our cluster is no longer theirs.
+    /// Only nodes that are known as members can show that the etcd cluster was replaced.
     private EtcdBootstrapPlan elsewhere(KnownCluster known) {
         TreeMap<Long, List<NodeId>> sayings = new TreeMap<>();
         for (Handshake other : facts.met()) {
@@ -103,9 +106,9 @@ public final class EtcdBootstrapPlanner {
         for (var saying : sayings.entrySet()) {
             String words =
                     saying.getValue()
-                            + " are in cluster "
+                            + " are in etcd cluster "
                             + Long.toHexString(saying.getKey())
-                            + ", our data are of "
+                            + ", but the local data belongs to cluster "
                             + Long.toHexString(known.clusterId());
             return saying.getValue().size() > known.members().size() / 2
                     ? planOf(
@@ -121,7 +124,7 @@ public final class EtcdBootstrapPlanner {
         return known.members().stream().anyMatch(member -> member.name().equals(node.value()));
     }
 
-    /// The member of this node that has run once, and whose data are no longer here.
+    /// Returns this node's etcd member if it has run before and its data is lost.
     public static @Nullable EtcdMember lostMember(EtcdBootstrapFacts facts) {
         if (facts.disk() == DiskState.EMPTY && facts.members() != null) {
             for (EtcdMember member : facts.members()) {
@@ -146,7 +149,7 @@ public final class EtcdBootstrapPlanner {
         return planOf(MembershipRule.GOES_ON, words, new BootstrapAction.Resume());
     }
 
-    // --- There are none ---
+    // --- The node has no etcd data ---
 
     private EtcdBootstrapPlan withoutData() {
         List<EtcdMember> members = facts.members();
@@ -154,7 +157,7 @@ public final class EtcdBootstrapPlanner {
         if (address == null) {
             return planOf(
                     MembershipRule.ADDRESS_UNKNOWN,
-                    "no listed place has answered as this node",
+                    "no address in the seed list has responded as this node",
                     new BootstrapAction.Wait());
         }
         if (members != null) {
@@ -168,15 +171,15 @@ public final class EtcdBootstrapPlanner {
         if (!inCluster.isEmpty()) {
             return planOf(
                     MembershipRule.AWAITS_PLACE,
-                    "etcd does not answer yet; " + inCluster + " have a cluster",
+                    "etcd does not answer yet; " + inCluster + " are in a cluster",
                     new BootstrapAction.Wait());
         }
         if (facts.trace() != ClusterTrace.NONE) {
             return planOf(
                     MembershipRule.EARLIER_LIFE,
                     facts.trace() == ClusterTrace.UNREADABLE
-                            ? "its record cannot be read"
-                            : "none of its nodes answers",
+                            ? "its record of that cluster cannot be read"
+                            : "no node of that cluster responds",
                     new BootstrapAction.Wait());
         }
         return createCluster();
@@ -189,7 +192,7 @@ public final class EtcdBootstrapPlanner {
         if (lostMember(facts) != null) {
             return planOf(
                     MembershipRule.AWAITS_PLACE,
-                    "our member's data are lost, and it has to be removed first",
+                    "this node's etcd data is lost, and its old member must be removed first",
                     new BootstrapAction.Wait());
         }
         String url = EtcdUrls.peer(address, facts.settings().tls());
@@ -203,11 +206,14 @@ public final class EtcdBootstrapPlanner {
         }
         long voters = members.stream().filter(member -> !member.learner()).count();
         return voters >= MembershipSettings.MAX_VOTERS
-                ? planOf(MembershipRule.CLIENT, voters + " others vote", new BootstrapAction.None())
+                ? planOf(
+                        MembershipRule.CLIENT,
+                        voters + " other nodes are voting members",
+                        new BootstrapAction.None())
                 : planOf(MembershipRule.AWAITS_PLACE, "", new BootstrapAction.Wait());
     }
 
-    // --- Nobody has a cluster (rule D6) ---
+    // --- No node is in a cluster ---
 
     private EtcdBootstrapPlan createCluster() {
         NodeId self = facts.me().id();
@@ -216,45 +222,47 @@ public final class EtcdBootstrapPlanner {
                     MembershipRule.AWAITS_CLUSTER, unreachableNodes(), new BootstrapAction.Wait());
         }
         if (!facts.me().wantsVote()) {
-            return await("this node is to have no vote, and founds nothing");
+            return await("this node is configured without a vote and cannot create a cluster");
         }
         if (facts.settings().founding() == Founding.THIS_NODE) {
             return planOf(
                     MembershipRule.FOUNDS,
-                    "it was set up to begin one",
+                    "it was set up to create the cluster",
                     new BootstrapAction.CreateCluster());
         }
         for (Handshake other : facts.met()) {
             if (!other.isNovel()) {
-                return await(other.name() + " has PostgreSQL data of an earlier life");
+                return await(other.name() + " has PostgreSQL data from an earlier cluster");
             }
         }
         if (facts.me().systemIdentifier() != null && !isAlone()) {
             return await(
-                    "this node has PostgreSQL data of an earlier life; to begin a cluster with them,"
-                            + " start it alone, as the only founder");
+                    "this node has PostgreSQL data from an earlier cluster; to create a"
+                            + " cluster with that data, start this node alone, as the only"
+                            + " founder");
         }
         if (facts.listed() == 0) {
-            return await("no source of locations has listed a node that answers");
+            return await("node discovery has not found a node that responds");
         }
         List<Handshake> founders = facts.met().stream().filter(Handshake::wantsVote).toList();
         int present = founders.size() + 1;
         if (present < facts.settings().founders()) {
-            return await(present + " of the " + facts.settings().founders() + " founders are here");
+            return await(
+                    present + " of the " + facts.settings().founders() + " founders are present");
         }
         // A node without a vote could be seen by both halves of a network that is cut in two.
         int voting = facts.listed() - hostsWithoutVote(founders);
         if (present <= voting / 2) {
-            return await(present + " of " + voting + " listed nodes answer");
+            return await(present + " of " + voting + " listed nodes respond");
         }
         List<NodeId> sees = seen();
         for (Handshake other : facts.met()) {
             if (!other.sees().equals(sees) && other.wantsVote()) {
-                return await(other.name() + " sees other nodes than we do");
+                return await(other.name() + " sees a different set of nodes than this node");
             }
         }
         if (!facts.stable()) {
-            return await("the nodes have only just met");
+            return await("the nodes have only just discovered each other");
         }
         NodeId lowest = self;
         for (Handshake founder : founders) {
@@ -275,7 +283,8 @@ public final class EtcdBootstrapPlanner {
         }
         for (Handshake other : founders) {
             if (!self.equals(other.founder())) {
-                return await(other.name() + " has not agreed yet that this node founds it");
+                return await(
+                        other.name() + " has not agreed yet that this node creates the cluster");
             }
         }
         return planOf(
@@ -286,12 +295,12 @@ public final class EtcdBootstrapPlanner {
 
     private String unreachableNodes() {
         return facts.met().isEmpty()
-                ? "no node answers; tamada.node.hosts has to name one that is in the cluster"
+                ? "no node responds; tamada.node.hosts must name a node that is in the cluster"
                 : facts.met().stream().map(other -> other.name().value()).toList()
-                        + " answer, and have none yet";
+                        + " respond, but are not in a cluster yet";
     }
 
-    /// Places are listed by host, and a host may have nodes of both kinds.
+    /// The seed list contains hosts, and one host may run both voting and non-voting nodes.
     private int hostsWithoutVote(List<Handshake> founders) {
         Set<String> hosts = new TreeSet<>();
         facts.met().forEach(other -> hosts.add(other.address().host()));
@@ -303,7 +312,7 @@ public final class EtcdBootstrapPlanner {
         return hosts.size();
     }
 
-    /// We may give up ourselves for a lower id, as long as we have not begun.
+    /// A node may withdraw in favor of a lower ID as long as it has not created the cluster.
     private boolean hasGivenUp(NodeId chosen) {
         if (chosen.equals(facts.me().id())) {
             return true;
@@ -316,8 +325,8 @@ public final class EtcdBootstrapPlanner {
         return false;
     }
 
-    /// Its disk is gone before anybody has joined it: another identity answers in its place,
-    /// and all founders are here without a trace.
+    /// Returns whether the chosen founder lost its disk before any node joined it. Another identity
+    /// then responds at its address, and no founder has a record of a cluster.
     private boolean isSupplanted(NodeId chosen) {
         KnownCluster known = facts.known();
         if (known == null || facts.met().stream().anyMatch(other -> other.id().equals(chosen))) {

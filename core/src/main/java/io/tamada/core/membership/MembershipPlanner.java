@@ -10,17 +10,17 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Facts in, one change out: what whoever has the turn does about the membership of etcd
+/// Plans at most one change of the etcd membership, on the node that holds the membership lock
 /// (docs/internals/adr/0015). The first rule that has something to do decides.
 public final class MembershipPlanner {
 
-    /// Between two removals without the node's own word.
+    /// The minimum interval between two removals of nodes that did not ask to leave.
     static final Duration REMOVAL_INTERVAL = Duration.ofMinutes(10);
 
-    /// What a learner gets to start, and to answer while another node waits for its turn.
+    /// The time that a learner gets to start, and to respond while another node waits to join.
     static final Duration LEARNER_TIMEOUT = Duration.ofMinutes(5);
 
-    /// How long a node has to be silent before another one counts as sitting in its place.
+    /// A node must be unreachable for this long before another node is accepted as its replacement.
     private static final Duration VACANCY_TIMEOUT = MembershipFacts.FRESH.multipliedBy(2);
 
     /// etcd takes a new member only when all voters have been connected for five seconds.
@@ -28,7 +28,8 @@ public final class MembershipPlanner {
 
     private static final Duration LEADER_MOVE_INTERVAL = Duration.ofMinutes(1);
 
-    /// As many entries a learner may be behind; etcd has a rule of its own besides.
+    /// A learner may be this many entries behind when it is promoted. etcd also applies its own
+    /// limit.
     private static final long CAUGHT_UP = 1000;
 
     private static final int MIN_VOTERS = 3;
@@ -38,7 +39,7 @@ public final class MembershipPlanner {
     private final @Nullable ObservedMember learner;
     private final List<ObservedNode> waiting;
 
-    /// Told when there is nothing to do.
+    /// The step that is reported if no change is made.
     private @Nullable MembershipStep heldBack;
 
     private MembershipPlanner(MembershipFacts facts) {
@@ -63,7 +64,7 @@ public final class MembershipPlanner {
         if (!hasMajority(voters.size(), answering(null))) {
             return nothing(
                     MembershipRule.NO_MAJORITY,
-                    answering(null) + " of " + voters.size() + " answer");
+                    answering(null) + " of " + voters.size() + " respond");
         }
         List<PlanningRule> rules =
                 List.of(
@@ -92,7 +93,7 @@ public final class MembershipPlanner {
         @Nullable MembershipPlan apply();
     }
 
-    // --- D7 ---
+    // --- Moving members ---
 
     private @Nullable MembershipPlan moved() {
         for (ObservedNode node : facts.nodes()) {
@@ -102,8 +103,9 @@ public final class MembershipPlanner {
                     && node.isFresh()
                     && !member.member().peerUrls().equals(List.of(url))
                     && memberAt(url) == null) {
-                // etcd up to 3.5 forgets that a learner is one when its address is changed, and
-                // counts on a vote that it does not have (etcd issue 21694). It joins anew instead.
+                // etcd up to 3.5 turns a learner into a voting member when its address is changed,
+                // and then relies on a vote that it does not have. The learner therefore joins
+                // again instead.
                 MembershipChange change =
                         member.member().learner()
                                 ? new MembershipChange.Remove(member.member().id())
@@ -111,7 +113,9 @@ public final class MembershipPlanner {
                 return change(
                         MembershipRule.MOVED,
                         named(node) + " is at " + node.record().address().host(),
-                        List.of("its own record says so", "etcd has " + member.member().peerUrls()),
+                        List.of(
+                                "its node record has this address",
+                                "etcd has " + member.member().peerUrls()),
                         change);
             }
         }
@@ -198,7 +202,7 @@ public final class MembershipPlanner {
                         leader.member().clientUrls().getFirst(), other.member().id()));
     }
 
-    // --- D2, D3: who goes ---
+    // --- Removing members ---
 
     private @Nullable MembershipPlan leaving() {
         for (ObservedNode node : facts.nodes()) {
@@ -206,10 +210,11 @@ public final class MembershipPlanner {
                 continue;
             }
             ObservedMember member = memberOf(node);
-            // Its data may be the only ones: somebody else has to have taken over first.
+            // The node may have the only copy of the data, so another member must have taken over
+            // first.
             String needed =
                     facts.primary() == null
-                            ? "waits, as nobody leads the PostgreSQL cluster"
+                            ? "must wait until the PostgreSQL cluster has a leader"
                             : neededFor(node);
             if (needed != null) {
                 holdBack(MembershipRule.LEAVE_WAITS, named(node) + " " + needed);
@@ -217,30 +222,32 @@ public final class MembershipPlanner {
                 return change(
                         MembershipRule.FORGOTTEN,
                         named(node),
-                        List.of("it leaves, by its own record", "it has no member in etcd"),
+                        List.of("its node record says that it is leaving", "it has no etcd member"),
                         new MembershipChange.Forget(node.record()));
             } else if (!isSafeWithout(member)) {
                 holdBack(
                         MembershipRule.LEAVE_WAITS,
-                        "without " + named(node) + " too few of etcd's voters would answer");
+                        "without "
+                                + named(node)
+                                + ", too few voting etcd members would be reachable");
             } else {
                 return change(
                         MembershipRule.LEAVES,
                         named(node),
-                        List.of("it leaves, by its own record"),
+                        List.of("its node record says that it is leaving"),
                         new MembershipChange.Remove(member.member().id()));
             }
         }
         return null;
     }
 
-    /// Its member key and what hangs on it may not go before PostgreSQL has let go of it.
+    /// Returns why PostgreSQL still needs the node. Its member key must not be deleted until then.
     private @Nullable String neededFor(ObservedNode node) {
         if (node.record().name().equals(facts.primary())) {
-            return "still leads the PostgreSQL cluster";
+            return "is still the leader of the PostgreSQL cluster";
         }
         return facts.synchronous().contains(node.record().name())
-                ? "is a standby that commits wait for"
+                ? "is still a synchronous standby"
                 : null;
     }
 
@@ -251,14 +258,16 @@ public final class MembershipPlanner {
                     && !isSelf(node)
                     && node.isFresh()
                     && node.record().hasLostItsMember()
-                    // An older record speaks of the member before this one.
+                    // An older record refers to the node's previous etcd member.
                     && member.knownFor().compareTo(MembershipFacts.FRESH) >= 0
                     && !member.answers()) {
                 return removal(
                         MembershipRule.DATA_LOST,
                         node,
                         member,
-                        List.of("its own record says so", "its member does not answer"));
+                        List.of(
+                                "its node record reports the data loss",
+                                "its etcd member does not answer"));
             }
         }
         return null;
@@ -284,7 +293,8 @@ public final class MembershipPlanner {
             List<String> evidence =
                     List.of(
                             "the new node " + named(successor) + " has its name or its address",
-                            "its record has not been written for " + describe(node.staleFor()));
+                            "its node record has not been updated for "
+                                    + describe(node.staleFor()));
             if (member == null) {
                 return change(
                         MembershipRule.FORGOTTEN,
@@ -335,20 +345,21 @@ public final class MembershipPlanner {
                 holdBack(
                         MembershipRule.REMOVAL_WAITS,
                         named(node)
-                                + "; another voter went "
+                                + "; another voting member was removed "
                                 + describe(facts.sinceRemoval())
                                 + " ago");
                 continue;
             }
-            // etcd takes no new member while a voter is missing: the lost one has to go first, and
-            // goes only for another, or for one that leaves by the operator's word.
+            // etcd accepts no new member while a voting member is unreachable, so the lost member
+            // must be removed first. It is removed only if another node waits to join or has asked
+            // to leave.
             if (!member.member().learner()
                     && voters.size() <= MIN_VOTERS
                     && waiting.isEmpty()
                     && facts.nodes().stream().noneMatch(other -> other.record().leaves())) {
                 holdBack(
                         MembershipRule.REMOVAL_WAITS,
-                        named(node) + "; there is no other node to take its place");
+                        named(node) + "; there is no other node to replace it");
                 continue;
             }
             MembershipPlan plan = removal(MembershipRule.SILENT, node, member, evidence(node));
@@ -359,7 +370,8 @@ public final class MembershipPlanner {
         return null;
     }
 
-    /// Everything of rule D2 together: places, time, a majority's probes, and etcd.
+    /// Returns whether all conditions for a lost node hold: it is missing from the seed lists,
+    /// enough time has passed, a majority cannot reach it, and its etcd member does not respond.
     private boolean isGone(ObservedNode node) {
         MembershipSettings settings = facts.settings();
         ObservedMember member = memberOf(node);
@@ -374,12 +386,12 @@ public final class MembershipPlanner {
     private List<String> evidence(ObservedNode node) {
         return List.of(
                 "not listed by " + String.join(", ", node.absence().sources()),
-                "unreachable for " + node.absence().accusers(),
+                "unreachable from " + node.absence().accusers(),
                 "for " + describe(node.absence().unreachableFor()),
                 "its etcd member does not answer");
     }
 
-    /// Removes a member that is lost anyway, if what remains is safe (rule D3).
+    /// Removes a lost member, if the remaining members are safe without it.
     private @Nullable MembershipPlan removal(
             MembershipRule rule, ObservedNode node, ObservedMember member, List<String> evidence) {
         String risk = riskWithout(member);
@@ -396,12 +408,12 @@ public final class MembershipPlanner {
             return null;
         }
         if (!isSafeWithout(gone)) {
-            return "without it too few of etcd's voters would answer";
+            return "without it, too few voting etcd members would be reachable";
         }
         for (ObservedMember voter : voters) {
             ObservedNode node = nodeOf(voter);
             if (!voter.equals(gone) && !voter.answers() && (node == null || !isGone(node))) {
-                return named(voter) + " does not answer either, and may come back";
+                return named(voter) + " is also unreachable, and may come back";
             }
         }
         return null;
@@ -423,7 +435,7 @@ public final class MembershipPlanner {
         return null;
     }
 
-    // --- D5: who comes ---
+    // --- Adding members ---
 
     private @Nullable MembershipPlan learnerOn() {
         if (learner == null) {
@@ -435,13 +447,15 @@ public final class MembershipPlanner {
             boolean orphan = node == null || node.staleFor().compareTo(LEARNER_TIMEOUT) >= 0;
             boolean neverStarted = learner.member().name().isEmpty();
             if (neverStarted && (node == null || (othersWait && !node.isFresh()))) {
-                // Its node has gone, or moved: it will never know this place for its own.
+                // The learner's node has disappeared or moved, so it will never claim this member.
                 return change(
                         MembershipRule.LEARNER_FAILED,
                         named(learner),
                         List.of(
                                 "it has never started",
-                                "no node has been at " + learner.member().peerUrls() + " of late"),
+                                "no node has been seen at "
+                                        + learner.member().peerUrls()
+                                        + " recently"),
                         new MembershipChange.Remove(learner.member().id()));
             }
             if (learner.knownFor().compareTo(LEARNER_TIMEOUT) >= 0
@@ -466,7 +480,9 @@ public final class MembershipPlanner {
         }
         long behind = newestIndex() - learner.raftIndex();
         if (behind > CAUGHT_UP) {
-            holdBack(MembershipRule.LEARNER_AWAITED, named(learner) + " is " + behind + " behind");
+            holdBack(
+                    MembershipRule.LEARNER_AWAITED,
+                    named(learner) + " is " + behind + " entries behind");
             return null;
         }
         if (!hasMajority(voters.size() + 1, answering(null) + 1)) {
@@ -479,8 +495,8 @@ public final class MembershipPlanner {
                 new MembershipChange.Promote(learner.member().id()));
     }
 
-    /// An even number of voters is no safer than one less. It is a step on the way to an odd one,
-    /// or the last one has to go.
+    /// An even number of voting members is no safer than one fewer. It is useful only as a step to
+    /// an odd number, or if another voting member has to leave.
     private boolean isVoteUseful(boolean othersWait) {
         int then = voters.size() + 1;
         return then <= MAX_VOTERS
@@ -503,7 +519,7 @@ public final class MembershipPlanner {
                     !voter.answers()
                             ? " does not answer" + ifLost(voter)
                             : voters.size() > 1 && voter.knownFor().compareTo(CONNECTED) < 0
-                                    ? " has only just come"
+                                    ? " has only just joined"
                                     : null;
             if (why != null) {
                 holdBack(
@@ -516,7 +532,7 @@ public final class MembershipPlanner {
         return change(
                 MembershipRule.ADDS_LEARNER,
                 named(next),
-                List.of("its own record asks for it", "it is at " + peerUrl(next)),
+                List.of("its node record requests a vote", "it is at " + peerUrl(next)),
                 new MembershipChange.AddLearner(next.record().id(), peerUrl(next)));
     }
 
@@ -528,7 +544,7 @@ public final class MembershipPlanner {
                 && memberAt(peerUrl(node)) == null;
     }
 
-    // --- arithmetic ---
+    // --- Majorities ---
 
     private static boolean hasMajority(int voters, int present) {
         return present > voters / 2;
@@ -551,7 +567,7 @@ public final class MembershipPlanner {
                 .orElse(0L);
     }
 
-    // --- who is who ---
+    // --- Matching nodes and etcd members ---
 
     private boolean isSelf(ObservedNode node) {
         return node.record().id().equals(facts.self());
@@ -567,7 +583,7 @@ public final class MembershipPlanner {
                 return member;
             }
         }
-        // One that has not started has no name yet.
+        // A member that has not started has no name yet.
         ObservedMember at = memberAt(peerUrl(node));
         return at != null && at.member().name().isEmpty() ? at : null;
     }
@@ -590,7 +606,7 @@ public final class MembershipPlanner {
         return null;
     }
 
-    // --- words ---
+    // --- Message text ---
 
     private static String named(ObservedNode node) {
         return node.record().name().value();

@@ -8,7 +8,7 @@ public record NodeAddress(
 
     public NodeAddress {
         if (host.isBlank()) {
-            throw new IllegalArgumentException("a node has a host");
+            throw new IllegalArgumentException("the host of a node must not be blank");
         }
     }
 

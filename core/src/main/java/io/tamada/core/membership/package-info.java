@@ -1,8 +1,8 @@
 /// The rules for the membership of a managed etcd cluster: which nodes are discovered, which are
 /// voting members, and which have left.
 ///
-/// They implement the discovery rules D1 to D8 in ADR 0015 (`docs/internals/adr`). A seed list can lead to
-/// the discovery of a node, but it is never sufficient on its own to remove one.
+/// A seed list can lead to the discovery of a node, but it is never sufficient on its own to remove
+// one.
 @NullMarked
 package io.tamada.core.membership;
 

@@ -39,10 +39,11 @@ public interface ClusterStore {
     /// one has run out or has another ttl.
     WriteResult keepSession(Duration ttl, Duration timeout);
 
-    /// Renews the lease and proves it: linearizable readings before and after, of the same Raft
-    /// term as the keepalive's answer, must both show our leader key (etcd issue 15247: a deposed
-    /// etcd leader still answers keepalives). When `ttl` differs from the lease's own, moves the
-    /// key to a new lease.
+    /// Renews the lease and confirms the renewal. A deposed etcd leader still answers keepalives,
+    // so
+    /// linearizable reads before and after the keepalive must both show this agent's leader key, in
+    /// the same Raft term as the keepalive's response. If `ttl` differs from that of the lease, the
+    /// key is moved to a new lease.
     RenewResult renewLeadership(Duration ttl, Duration timeout);
 
     sealed interface RenewResult {

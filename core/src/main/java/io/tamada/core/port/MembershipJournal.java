@@ -9,7 +9,7 @@ public interface MembershipJournal {
     /// affair.
     void decided(MembershipStep step);
 
-    /// A change was asked for: kept with its evidence (rule D4).
+    /// Records a requested change together with its evidence.
     ///
     /// @param result in words: done, refused or unknown, and why.
     void acted(MembershipStep step, String result);

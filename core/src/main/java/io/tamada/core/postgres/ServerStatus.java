@@ -74,17 +74,18 @@ public record ServerStatus(
         }
     }
 
-    /// The startup process's work on the WAL that is there.
+    /// The progress of the startup process on the local WAL.
     public enum Replay {
-        /// It still replays WAL that was here when it started, and does not say how far that
-        /// reaches. Until then the positions tell less than what was confirmed before.
+        /// The server is replaying WAL that it had when it started, and does not report where that
+        /// WAL ends. Its positions may be lower than those that it confirmed before.
         OWN,
         /// It may have more to replay.
         UNDER_WAY,
-        /// It waits, by a command or a setting (`pg_wal_replay_pause`, `recovery_min_apply_delay`).
+        /// Replay waits because of a command or a setting (`pg_wal_replay_pause`,
+        /// `recovery_min_apply_delay`).
         HELD_BACK,
-        /// It has replayed every whole record. Anything received beyond that is the beginning of
-        /// one whose rest never came, as from a primary that has died while it wrote.
+        /// Every complete record has been replayed. Anything that was received beyond that is an
+        /// incomplete record, for example from a primary that crashed while writing it.
         COMPLETE
     }
 
@@ -113,16 +114,17 @@ public record ServerStatus(
         return restart.needed();
     }
 
-    /// From PostgreSQL 14 on a standby whose leader has come to allow more than it does itself
-    /// pauses its replay, and goes on streaming (manual, "Hot Standby": "Administrator's
-    /// Overview"). Only a restart helps; null where it is not paused for that.
+    /// Returns why replay is paused for a parameter, or null if it is not. From PostgreSQL 14 on, a
+    /// standby pauses replay and keeps streaming if the primary has raised certain parameters above
+    /// the standby's values (manual, "Hot Standby": "Administrator's Overview"). Only a restart
+    /// helps.
     public @Nullable String whyReplayWaits() {
         if (!replayPaused || replayWait == ReplayWait.PAUSE) {
             return null;
         }
         for (Map.Entry<String, PendingRestart.Change> change : restart.changes().entrySet()) {
             if (AS_HIGH_AS_THE_LEADERS.contains(change.getKey()) && isRaised(change.getValue())) {
-                return "its replay waits for a higher " + change.getKey();
+                return "WAL replay is waiting for a higher " + change.getKey();
             }
         }
         return null;
@@ -221,8 +223,8 @@ public record ServerStatus(
         public static final SyncStatus NONE = new SyncStatus("", ClientAdmission.OPEN, true);
     }
 
-    /// How long ago the standby has confirmed what it has received last, by what it has done with
-    /// it; null where PostgreSQL does not say, as on a server without writes.
+    /// The time that the standby took to write, flush and replay recent WAL. A value is null if
+    /// PostgreSQL does not report it, as on a server without writes.
     public record ReplicationLag(
             @Nullable Duration write, @Nullable Duration flush, @Nullable Duration replay) {
 
@@ -253,8 +255,8 @@ public record ServerStatus(
         }
     }
 
-    /// How far this server's data reaches: what counts in an election. While it
-    /// {@link #replaysOwn} that is how far it reaches at least.
+    /// Returns the end of this server's WAL, which is compared in an election. While the server
+    /// {@link #replaysOwn}, the result is a lower bound.
     public Lsn position() {
         if (written != null) {
             return written;

@@ -3,17 +3,18 @@ package io.tamada.core.postgres;
 import io.tamada.core.time.Monotonic;
 import org.jspecify.annotations.Nullable;
 
-/// What the instance's own storage said when it was last written to: a small file in the data
-/// directory, and one where the WAL is if that is another file system, each flushed to disk.
+/// The result of the last write to the instance's storage. The agent writes and flushes a small
+/// file in the data directory, and another in the WAL directory if that is on a different file
+/// system.
 ///
-/// The server's answers prove nothing about its disk: a backend that serves from memory, or a WAL
-/// sender, lives on without one for a long time.
+/// A responding server proves nothing about its disk. A backend that reads from memory, or a WAL
+/// sender, can run without a disk for a long time.
 ///
-/// @param data room in the data directory's file system; null when it is not known.
-/// @param wal room where the WAL is, if that is another file system; null otherwise.
+/// @param data the space in the data directory's file system; null if it is not known.
+/// @param wal the space in the WAL's file system; null if it is the same file system.
 public record Storage(StorageHealth verdict, @Nullable Space data, @Nullable Space wal) {
 
-    /// Nothing was tried yet, or there is no instance to try it on.
+    /// No write was attempted yet, or there is no data directory.
     public static final Storage UNPROBED = new Storage(new Unprobed(), null, null);
 
     /// A server that starts or is promoted needs a new WAL segment; this is their usual size.
@@ -23,7 +24,9 @@ public record Storage(StorageHealth verdict, @Nullable Space data, @Nullable Spa
 
     public record Unprobed() implements StorageHealth {}
 
-    /// @param confirmedAt when the last write was begun that has ended well.
+    /// The storage accepts writes.
+    ///
+    /// @param confirmedAt when the last successful write started.
     public record Good(Monotonic confirmedAt) implements StorageHealth {}
 
     /// The storage has refused a write: full, read-only, broken.
@@ -36,21 +39,22 @@ public record Storage(StorageHealth verdict, @Nullable Space data, @Nullable Spa
     /// @param since when it was begun, or the failing one before it.
     public record Stalled(Monotonic since) implements StorageHealth {}
 
-    /// In bytes, as the file system gives them to the server's user.
+    /// The space in bytes that the file system offers to the server's user.
     public record Space(long freeBytes, long totalBytes) {}
 
-    /// The trouble, in words that do not change while it lasts; null when none is known.
+    /// Returns the problem as a text that stays the same while the problem lasts, or null if none
+    /// is known.
     public @Nullable String problem() {
         return switch (verdict) {
-            case Failing(String reason, _) -> "its storage refuses writes: " + reason;
-            case Stalled _ -> "its storage hangs: a write has not returned";
+            case Failing(String reason, _) -> "its storage rejects writes: " + reason;
+            case Stalled _ -> "its storage hangs: a write has not completed";
             case Unprobed _, Good _ -> null;
         };
     }
 
-    /// Why no server becomes a primary here, trouble or too little room for a WAL segment; null
-    /// when nothing speaks against it. A primary that runs already may do well in little room,
-    /// because it uses old segments again.
+    /// Returns why no server may become a primary here, or null if it may. The reason is a storage
+    /// problem, or too little free space for a WAL segment. A running primary can work with little
+    /// free space, because it recycles old segments.
     public @Nullable String whyNoPrimary() {
         String problem = problem();
         if (problem != null) {
@@ -58,11 +62,11 @@ public record Storage(StorageHealth verdict, @Nullable Space data, @Nullable Spa
         }
         Space room = wal == null ? data : wal;
         return room != null && room.freeBytes() < WAL_SEGMENT_BYTES
-                ? "its storage is full: there is no room for a WAL segment"
+                ? "its storage is full: there is no free space for a WAL segment"
                 : null;
     }
 
-    /// Since when; null when nothing is known to be wrong.
+    /// Returns when the problem began, or null if none is known.
     public @Nullable Monotonic failingSince() {
         return switch (verdict) {
             case Failing(_, Monotonic since) -> since;

@@ -6,24 +6,24 @@ import io.tamada.core.rewind.RewindCheck;
 import io.tamada.core.wal.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a directory that will not stream may be replaced by a new copy of the leader's.
+/// Decides whether a data directory that cannot stream may be replaced by a re-clone.
 ///
-/// Nothing that only this member has is ever removed without a setting that says so. What counts
-/// as such: the data of a primary, and WAL that is not known to be a part of the leader's line.
-/// The rest is a prefix of what the leader has, and a copy of the leader loses nothing,
-/// except on a delayed standby, whose purpose is to hold an earlier state.
+/// Data that only this member has is never removed unless a setting allows it. That covers the data
+/// of a primary, and WAL that is not known to be part of the leader's timeline history. Any other
+/// data is a prefix of the leader's, so a re-clone loses nothing. The exception is a delayed
+/// standby, whose purpose is to hold an earlier state.
 public final class RebuildCheck {
 
     private static final String BY_HAND =
-            "; or move the data directory away by hand (mv DATA_DIR DATA_DIR.old), and it is cloned"
-                    + " anew";
+            "; or move the data directory away (mv DATA_DIR DATA_DIR.old) to have it re-cloned";
 
     private RebuildCheck() {}
 
-    /// @param check where the instance lies on the leader's line.
-    /// @param reached how far its WAL is known to reach; null when that is not known.
-    /// @param leaderPosition how far the leader is known to be.
-    /// @return why it may not be replaced, with what to do; null when it may.
+    /// Returns why the data may not be replaced and what to do, or null if it may be replaced.
+    ///
+    /// @param check how the local WAL relates to the leader's timeline history.
+    /// @param reached the known end of the local WAL; null if it is not known.
+    /// @param leaderPosition the last known position of the leader.
     public static @Nullable String whyNot(
             ClusterConfig config,
             RejoinState rejoinState,
@@ -33,13 +33,15 @@ public final class RebuildCheck {
             Lsn leaderPosition) {
         var settings = config.postgres();
         if (rejoinState.copies().areExhausted()) {
-            return "%d new copies in a row have never streamed, and another one would fail like them: look into the server's log"
+            return ("%d re-clones in a row never started streaming, and another would fail in"
+                                    + " the same way: check the server log")
                             .formatted(rejoinState.copies().inARow())
                     + BY_HAND;
         }
         if (recoveryProgress.applyDelay().isPositive()) {
-            return "it is a delayed standby (recovery_min_apply_delay), and a new clone would discard the"
-                    + " earlier state of the data that it holds: run tamada reinit to clone it again";
+            return "it is a delayed standby (recovery_min_apply_delay), and a re-clone would"
+                    + " discard the earlier state of the data that it holds: run tamada reinit to"
+                    + " re-clone it";
         }
         boolean isAllowedAll =
                 settings.removeDataDirectoryOnRewindFailure()
@@ -56,7 +58,7 @@ public final class RebuildCheck {
         }
         return config.rejoin().rebuildStandby()
                 ? null
-                : "tamada.rebuild_standby is off: set it" + BY_HAND;
+                : "tamada.rebuild_standby is off: turn it on" + BY_HAND;
     }
 
     private static @Nullable String unique(
@@ -65,14 +67,16 @@ public final class RebuildCheck {
             @Nullable Lsn reached,
             Lsn leaderPosition) {
         if (recoveryProgress.hasLed()) {
-            return "it was a primary and has not streamed since, so that it may hold WAL that nobody"
-                    + " else has";
+            return "it was a primary and has not streamed since, so it may have WAL that no"
+                    + " other member has";
         }
         if (check != RewindCheck.ON_LINE) {
-            return "it is not known to lie on the leader's line (" + check + ")";
+            return "its WAL is not known to be part of the leader's timeline history ("
+                    + check
+                    + ")";
         }
         if (reached == null || reached.isAfter(leaderPosition)) {
-            return "its WAL reaches to %s, the leader's to %s"
+            return "its WAL ends at %s, and the leader's WAL ends at %s"
                     .formatted(reached == null ? "an unknown position" : reached, leaderPosition);
         }
         return null;

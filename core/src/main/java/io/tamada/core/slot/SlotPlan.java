@@ -22,20 +22,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The plan for the local server's slots: which are made, moved along and dropped.
+/// The plan for the local server's replication slots: which are created, advanced and dropped.
 ///
-/// Never dropped: a slot in use, one that PostgreSQL itself keeps in step (17 and later), one that
-/// `ignore_slots` names, unless it keeps PostgreSQL from doing so. A temporary one is not even
-/// seen.
+/// An active slot, a slot that PostgreSQL synchronizes itself (17 and later), and a slot that
+/// `ignore_slots` names are never dropped, unless the slot blocks that synchronization. Temporary
+/// slots are not observed at all.
 ///
-/// @param commands drops first: a server that has no slot left can then make those that are wanted.
-/// @param notices why slots are dropped, or not made.
+/// @param commands the commands, with drops first, so that a server without a free slot can create
+///     the wanted ones.
+/// @param notices why slots are dropped or not created.
 public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
 
-    /// An idle slot that holds back less than one usual WAL segment is nobody's trouble.
+    /// An idle slot that retains less than one default WAL segment is harmless.
     private static final long WAL_SEGMENT_BYTES = 16L << 20;
 
-    /// The first version that does it, as `server_version_num`.
+    /// The first version that supports logical decoding on standbys, as `server_version_num`.
     private static final int DECODING_ON_STANDBYS = 160_000;
 
     public SlotPlan {
@@ -50,9 +51,9 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         EXPIRED,
         /// It holds back more WAL than the settings allow.
         OVER_BUDGET,
-        /// Its WAL is gone; it is of no use until it is made anew.
+        /// Its WAL was removed, so it is useless until it is recreated.
         LOST,
-        /// Of another kind than it should be, or it holds back vacuum for nobody; made anew.
+        /// It has the wrong type, or holds back vacuum needlessly, and is recreated.
         UNFIT,
         /// A permanent logical slot that the last leader had and this one has not.
         LEFT_BEHIND,
@@ -78,7 +79,8 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                     isInTheWay
                             ? new Notice(
                                     NoticeReason.UNFIT,
-                                    slot.name() + ", a failover slot of the time before this one")
+                                    slot.name()
+                                            + ", a failover slot left from when this server was the primary")
                             : whyDropped(slot, runMode, facts);
             if (drop != null) {
                 notices.add(drop);
@@ -98,8 +100,8 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         return new SlotPlan(all, notices);
     }
 
-    /// Whether a standby has a failover slot of its own, for which PostgreSQL would keep none of
-    /// the new leader's in step. Without a leader it may yet be wanted here.
+    /// Returns whether a standby has its own failover slot, which keeps PostgreSQL from
+    /// synchronizing the new leader's slot. Without a leader, the slot may still be needed here.
     private static boolean isInTheWay(SlotState slot, SlotFacts facts) {
         return slot.leftOver() && !slot.active() && facts.status().streaming();
     }
@@ -130,12 +132,12 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                                 && logical.plugin().equals(slot.plugin());
         if (!sameKind) {
             return new Notice(
-                    NoticeReason.UNFIT, slot.name() + " is of another type than configured");
+                    NoticeReason.UNFIT, slot.name() + " has a different type than configured");
         }
         if (facts.leads() && facts.memory().copies().unverified().containsKey(slot.name())) {
             return new Notice(
                     NoticeReason.UNSAFE,
-                    slot.name() + " was copied too short a time before this server was promoted");
+                    slot.name() + " was copied too shortly before this server was promoted");
         }
         if (slot.lost() && (slot.physical() || !facts.leads())) {
             return new Notice(NoticeReason.LOST, slot.name());
@@ -143,7 +145,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         if (slot.physical() && runMode.kind() == SlotPurpose.IN_RESERVE && slot.holdsVacuum()) {
             return new Notice(
                     NoticeReason.UNFIT,
-                    slot.name() + " holds back vacuum, and nobody uses it here");
+                    slot.name() + " holds back vacuum and is not used on this server");
         }
         if (slot.physical()
                 && runMode.kind() == SlotPurpose.IN_RESERVE
@@ -160,8 +162,8 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         }
         Monotonic idle = facts.memory().idleSince().get(slot.name());
         Monotonic role = facts.memory().sameRoleSince();
-        // Before PostgreSQL 16 nobody can have made a logical slot on a standby to read it
-        // there: it is what the server had when it was a primary, and moves no more.
+        // Before PostgreSQL 16, a logical slot cannot be created on a standby. Such a slot is left
+        // from when the server was a primary, and does not advance.
         boolean leftOver =
                 !slot.physical()
                         && facts.status().serverVersion() < DECODING_ON_STANDBYS
@@ -171,7 +173,9 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                         && role != null
                         && role.isAtOrAfter(idle);
         if (leftOver) {
-            return new Notice(NoticeReason.UNKNOWN, slot.name() + ", of the time before this one");
+            return new Notice(
+                    NoticeReason.UNKNOWN,
+                    slot.name() + ", left from when this server was the primary");
         }
         boolean strange =
                 idle != null
@@ -191,7 +195,7 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         if (budget.isExceededBy(retained, facts.walHeadroomBytes())) {
             return new Notice(
                     NoticeReason.OVER_BUDGET,
-                    "%s holds back %d MB".formatted(slot.name(), retained >> 20));
+                    "%s retains %d MB".formatted(slot.name(), retained >> 20));
         }
         Monotonic idle = facts.memory().idleSince().get(slot.name());
         Duration time = budget.time();
@@ -237,9 +241,9 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                 && !leaderSlots.broken().contains(slot.name());
     }
 
-    /// While the store is away: the slots that nobody uses here and that should be further.
+    /// Returns the inactive slots that should be advanced while etcd is unreachable.
     ///
-    /// @param told positions by name.
+    /// @param told the target positions by slot name.
     public static SortedMap<String, Lsn> advances(
             ServerStatus status, SortedMap<String, Lsn> told, LeaderSlots leaderSlots) {
         SortedMap<String, Lsn> advances = new TreeMap<>();
@@ -272,8 +276,8 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                             || leader == null
                             || leader.isTamada();
             if (isMoved) {
-                // A Patroni that leads may never say how far: then it would keep all WAL from now
-                // on.
+                // A Patroni leader may never publish a position, and the slot would then retain all
+                // WAL.
                 creations.add(new PostgresCommand.CreateSlot(name));
             }
         } else if (!facts.leads() || (runMode.position() == null && !facts.status().decodes())) {
@@ -285,14 +289,15 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                     new PostgresCommand.CreateLogicalSlot(
                             name, logical.database(), logical.plugin()));
         } else {
-            // Made anew it would begin at this moment, and its consumer would never know what it
-            // has missed.
+            // A recreated slot would start at the current position, and its consumer would not
+            // notice the changes that it has missed.
             notices.add(
                     new Notice(
                             NoticeReason.LEFT_BEHIND,
-                            "%s was at %s and is not on this server; make it by hand once its consumer is"
+                            ("%s was at %s and does not exist on this server;"
+                                                    + " resynchronize its consumer, then create the")
                                             .formatted(name, runMode.position())
-                                    + " in step again, or take it out of 'slots' and put it in anew"));
+                                    + " slot manually, or remove it from 'slots' and add it again"));
         }
     }
 

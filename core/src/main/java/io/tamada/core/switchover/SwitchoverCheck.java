@@ -13,19 +13,21 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Whether somebody could take over from the leader (Patroni's table D): reachable, allowed, a
-/// standby, and near enough. The leader goes by it, and so does the API before it takes a request.
+/// Checks whether a member could take over from the leader: it must be reachable, eligible, a
+/// standby, and within the lag limit. The leader uses this check, and so does the API before it
+/// accepts a request.
 public final class SwitchoverCheck {
 
     private SwitchoverCheck() {}
 
-    /// How far the leader is.
+    /// The leader's WAL position.
     ///
-    /// @param timeline null when it is not known.
+    /// @param timeline null if it is not known.
     public record Leader(@Nullable Timeline timeline, Lsn position) {}
 
-    /// @param peers what the other members said when they were asked just now.
-    /// @return null when somebody can; otherwise why each cannot.
+    /// Returns why each member cannot take over, or null if one of them can.
+    ///
+    /// @param peers the responses of the other members to the latest status query.
     public static @Nullable String whyNobody(
             FailoverRequest request,
             ClusterConfig config,
@@ -50,7 +52,7 @@ public final class SwitchoverCheck {
                 : "there is no member " + request.candidate();
     }
 
-    /// Whether somebody who could be meant has not answered.
+    /// Returns whether a possible candidate has not responded.
     public static boolean isAnyUnreachable(FailoverRequest request, List<PeerReport> peers) {
         for (PeerReport peer : peers) {
             if (peer instanceof PeerReport.Unreachable
@@ -61,9 +63,9 @@ public final class SwitchoverCheck {
         return false;
     }
 
-    /// Why this member cannot take over; null when it can.
+    /// Returns why this member cannot take over, or null if it can.
     ///
-    /// @param leader null while there is none: nobody is measured then but by the others.
+    /// @param leader null while there is no leader. Members are then compared only with each other.
     public static @Nullable String whyNot(
             FailoverRequest request,
             ClusterConfig config,
@@ -102,7 +104,7 @@ public final class SwitchoverCheck {
     private static @Nullable String whyUnfit(
             ClusterConfig config, @Nullable Leader leader, PeerReport report) {
         return switch (report) {
-            case PeerReport.Unreachable(var _, String reason) -> "cannot be asked (" + reason + ")";
+            case PeerReport.Unreachable(var _, String reason) -> "is unreachable (" + reason + ")";
             case PeerReport.WithoutData _ -> "has no data";
             case PeerReport.Answered peer -> {
                 String ineligible = whyIneligible(peer);
@@ -126,7 +128,7 @@ public final class SwitchoverCheck {
         };
     }
 
-    /// Whether a member that was asked for by name, or any other, is there to take a vacant key.
+    /// Returns whether a member is able to acquire a free leader lock.
     public static boolean isReady(PeerReport report) {
         return report instanceof PeerReport.Answered peer && whyIneligible(peer) == null;
     }

@@ -39,7 +39,7 @@ class BootstrapRulesTest {
     void aMemberWhoseConfigurationSaysNothingOfABootstrapCreatesNoCluster() {
         Decision decision = Scene.empty().withoutBootstrap().decide();
         assertThat(decision.rule()).isEqualTo(RuleId.BOOTSTRAP_AWAITED);
-        assertThat(decision.because()).contains("no section bootstrap");
+        assertThat(decision.because()).contains("no bootstrap section");
     }
 
     @Test

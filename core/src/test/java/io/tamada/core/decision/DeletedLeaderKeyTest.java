@@ -66,7 +66,7 @@ class DeletedLeaderKeyTest {
         Member primary = b(MemberState.RUNNING, MemberRole.PRIMARY);
         Decision early = leaderless(ago(29), primary).decide();
         assertThat(early.rule()).isEqualTo(RuleId.RACE_NOT_OURS);
-        assertThat(early.because()).contains("b has lost the leader key, but not its lease");
+        assertThat(early.because()).contains("b has lost the leader lock but not its lease");
         assertThat(leaderless(ago(30), primary).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
     }
@@ -76,7 +76,7 @@ class DeletedLeaderKeyTest {
         for (MemberState state :
                 List.of(MemberState.STARTING, MemberState.STOPPING, MemberState.RUNNING)) {
             assertThat(leaderless(ago(1), b(state, MemberRole.REPLICA)).decide().because())
-                    .contains("may run as primary");
+                    .contains("may run as a primary");
             Member other = member(C, state, MemberRole.REPLICA, 1);
             assertThat(leaderless(ago(1), other).decide().rule())
                     .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
@@ -90,12 +90,12 @@ class DeletedLeaderKeyTest {
         Member other = member(C, MemberState.RUNNING, MemberRole.REPLICA, 1);
         FailoverRequest toUs = new FailoverRequest(C.value(), A.value(), null, null, 1);
         Scene begun = leaderless(ago(1), other).claimedTimeline(2);
-        assertThat(begun.decide().because()).contains("c has lost the leader key");
-        assertThat(begun.failover(toUs).decide().because()).contains("c has lost the leader key");
+        assertThat(begun.decide().because()).contains("c has lost the leader lock");
+        assertThat(begun.failover(toUs).decide().because()).contains("c has lost the leader lock");
         PeerReport primary =
                 new PeerReport.Answered(C, true, timeline(2), lsn(5000), MemberTags.NONE, false);
         assertThat(leaderless(ago(1), other).failover(toUs).peers(primary).decide().because())
-                .contains("c has lost the leader key");
+                .contains("c has lost the leader lock");
     }
 
     @Test

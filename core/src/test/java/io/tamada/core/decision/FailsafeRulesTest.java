@@ -229,7 +229,7 @@ class FailsafeRulesTest {
     void whoeverHasConsentedToALeaderDoesNotRace() {
         Decision decision = consented(in(5)).decide();
         assertThat(decision.rule()).isEqualTo(RuleId.RACE_CONSENTED);
-        assertThat(decision.because()).contains("b leads without a store");
+        assertThat(decision.because()).contains("b is the leader in failsafe mode");
         assertThat(decision.plan()).doesNotContain(new Action.AcquireLease());
     }
 

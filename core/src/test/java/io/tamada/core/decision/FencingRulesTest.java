@@ -32,7 +32,7 @@ class FencingRulesTest {
         Decision decision = Scene.leaderless().fencing(guardMissing(NOW)).decide();
         assertThat(decision.rule()).isEqualTo(RuleId.RACE_UNFENCED);
         assertThat(decision.because())
-                .isEqualTo("guard is required and not there: it does not start");
+                .isEqualTo("the guard is required but unavailable: it does not start");
         assertThat(decision.plan()).doesNotContain(new Action.AcquireLease());
     }
 
@@ -61,7 +61,7 @@ class FencingRulesTest {
                         Layer.OFF,
                         Layer.unavailable(FencingMode.REQUIRED, "no /dev/watchdog", ago(11)));
         assertThat(Scene.leaderless().fencing(status).decide().because())
-                .isEqualTo("watchdog is required and not there: no /dev/watchdog");
+                .isEqualTo("the watchdog is required but unavailable: no /dev/watchdog");
         assertThat(Scene.leading().fencing(status).decide().rule())
                 .isEqualTo(RuleId.LEADER_UNFENCED_STOPS);
     }

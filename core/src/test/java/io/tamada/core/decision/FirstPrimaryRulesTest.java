@@ -146,7 +146,7 @@ class FirstPrimaryRulesTest {
                 Scene.leading()
                         .config(config().pause().synchronous(SynchronousMode.ON))
                         .initialization(new Initialization.InProgress(7));
-        assertThat(scene.decide().because()).contains("the cluster is not complete yet");
+        assertThat(scene.decide().because()).contains("the cluster is not initialized yet");
         assertThat(commands(scene.decide())).isEmpty();
         scene.operation(succeeded(TaskKind.PROVISION));
         assertThat(scene.decide().plan()).contains(COMPLETE);

@@ -59,7 +59,7 @@ class LeaderlessRulesTest {
                                         control(ControlState.IN_ARCHIVE_RECOVERY, 1, 100),
                                         true,
                                         false));
-        assertThat(adopted.decide().because()).contains("never promoted on adoption");
+        assertThat(adopted.decide().because()).contains("Such a standby is never promoted");
     }
 
     @Test

@@ -81,7 +81,7 @@ class PauseEndRulesTest {
     void noFailoverBeginsByItselfBesideAPrimaryWhoseAgentIsAway() {
         Decision waits = abandoned().decide();
         assertThat(waits.rule()).isEqualTo(RuleId.PAUSE_OUTLASTS_ITS_TIME);
-        assertThat(waits.because()).contains("the agent of b, who led last, does not answer");
+        assertThat(waits.because()).contains("the agent of the last leader b is unreachable");
         assertThat(waits.plan()).doesNotContain(END);
         assertThat(abandoned().peers().decide().plan()).as("nobody was asked").doesNotContain(END);
 

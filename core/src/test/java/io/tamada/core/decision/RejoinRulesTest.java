@@ -242,7 +242,7 @@ class RejoinRulesTest {
     void onlyOneMemberAtATimeReplacesItsData() {
         Decision waits = thirsty(gone(), 10).rebuilding(C).decide();
         assertThat(waits.rule()).isEqualTo(RuleId.RECLONE_WAITS);
-        assertThat(waits.because()).contains("c replaces its data");
+        assertThat(waits.because()).contains("c is being re-cloned");
         assertThat(commands(waits)).isEmpty();
         assertThat(
                         commands(
@@ -501,7 +501,7 @@ class RejoinRulesTest {
                 .isEqualTo(RuleId.RECLONE_STANDBY);
         scene.rejoinState(rejoinState.afterCopy(NOW.plus(Duration.ofMinutes(2))));
         assertThat(scene.decide().rule()).isEqualTo(RuleId.RECLONE_NOT_ALLOWED);
-        assertThat(scene.decide().because()).contains("never streamed");
+        assertThat(scene.decide().because()).contains("never started streaming");
     }
 
     @Test

@@ -45,7 +45,7 @@ class ServerTaskRulesTest {
         assertThat(commands(inTime)).containsExactly(FAST);
         Decision late = stopping(15).runMode(RunMode.SHUT_DOWN).decide();
         assertThat(late.rule()).isEqualTo(RuleId.SHUTDOWN_STOP_HANGS);
-        assertThat(late.because()).isEqualTo("the shutdown checkpoint has not begun in 15 s");
+        assertThat(late.because()).isEqualTo("the shutdown checkpoint has not started within 15 s");
         assertThat(commands(late)).containsExactly(IMMEDIATE);
     }
 
@@ -80,7 +80,7 @@ class ServerTaskRulesTest {
                 standby.operation(new ServerTask.Running(TaskKind.STOP, ago(300), "FAST stop"))
                         .decide();
         assertThat(late.rule()).isEqualTo(RuleId.OPERATION_STOP_HANGS);
-        assertThat(late.because()).isEqualTo("the standby has not stopped in 300 s");
+        assertThat(late.because()).isEqualTo("the standby has not stopped within 300 s");
         assertThat(commands(late)).containsExactly(IMMEDIATE);
     }
 
@@ -106,7 +106,7 @@ class ServerTaskRulesTest {
         Scene synchronous =
                 writingTheCheckpoint(30)
                         .config(config().primaryStopTimeout(30).synchronous(SynchronousMode.ON));
-        assertThat(synchronous.decide().because()).isEqualTo("primary_stop_timeout has passed");
+        assertThat(synchronous.decide().because()).isEqualTo("primary_stop_timeout has expired");
         assertThat(commands(synchronous.runMode(RunMode.SHUT_DOWN).decide()))
                 .containsExactly(IMMEDIATE);
         Scene inTime =

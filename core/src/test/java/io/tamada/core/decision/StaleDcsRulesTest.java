@@ -103,7 +103,7 @@ class StaleDcsRulesTest {
     @Test
     void aPrimaryThatStillRunsGetsOneTtlToRepairTheStore() {
         Scene young = wiped(ago(29)).peers(standby(B, 1, 5000), standby(C, 1, 5000));
-        assertThat(young.decide().because()).contains("may repair it first");
+        assertThat(young.decide().because()).contains("may repair etcd");
         assertThat(
                         young.knowledge(recorded(StaleDcsCheck.WIPED, 1, ago(30), A, B, C))
                                 .decide()
@@ -127,7 +127,7 @@ class StaleDcsRulesTest {
         for (PeerReport ahead : List.of(farAhead, later)) {
             Decision decision = doubted.peers(ahead, standby(C, 1, 5000)).decide();
             assertThat(decision.rule()).isEqualTo(RuleId.RACE_STORE_DOUBTED);
-            assertThat(decision.because()).contains("b may not lead, but is ahead");
+            assertThat(decision.because()).contains("b is not eligible, but is ahead");
         }
         Scene promised =
                 doubted.config(config().synchronous(SynchronousMode.ON))
@@ -140,11 +140,11 @@ class StaleDcsRulesTest {
         Scene alone = wiped(ago(60)).peers(new PeerReport.Unreachable(B, "gone"));
         assertThat(alone.decide().rule()).isEqualTo(RuleId.RACE_STORE_DOUBTED);
         assertThat(alone.decide().because())
-                .contains("1 of 3 recorded members answer, 2 are needed; missing: b, c")
+                .contains("1 of 3 recorded members respond, but 2 are needed; missing: b, c")
                 .contains("failover key");
         assertThat(alone.peers(replayingPeer(C, 1, 5000)).decide().because())
                 .as("nothing to compare yet")
-                .contains("1 of 3 recorded members answer");
+                .contains("1 of 3 recorded members respond");
         assertThat(alone.peers(standby(C, 1, 5000)).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
         assertThat(
@@ -159,7 +159,7 @@ class StaleDcsRulesTest {
     void inSynchronousModeNobodyWhoMayHaveAnAcknowledgedCommitIsLeftOut() {
         Scene one = wiped(ago(60)).peers(standby(C, 1, 5000));
         assertThat(one.config(config().synchronous(SynchronousMode.ON)).decide().because())
-                .contains("2 of 3 recorded members answer, 3 are needed; missing: b");
+                .contains("2 of 3 recorded members respond, but 3 are needed; missing: b");
         assertThat(one.config(config().synchronous(SynchronousMode.ON).strict()).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
         Scene both = wiped(ago(60)).peers(standby(B, 1, 5000), standby(C, 1, 5000));
@@ -191,7 +191,8 @@ class StaleDcsRulesTest {
 
     @Test
     void aStoreThatIsOlderThanTheRecordProvesNothing() {
-        assertThat(outdated(ago(1)).decide().because()).contains("timeline 2, not 3");
+        assertThat(outdated(ago(1)).decide().because())
+                .contains("timeline 2, but timeline 3 is recorded");
         Scene late = outdated(ago(60));
         assertThat(late.decide().rule()).isEqualTo(RuleId.RACE_STORE_DOUBTED);
         assertThat(late.peers(standby(C, 3, 5000)).decide().rule())
@@ -240,7 +241,7 @@ class StaleDcsRulesTest {
         assertThat(former.knowledge(recorded(StaleDcsCheck.NONE, 3, null, A, B)).decide().rule())
                 .isEqualTo(RuleId.LEADER_ADOPTS_FORMER_LIFE);
         assertThat(outdated(ago(1)).lease(new LeaderLease.Held(in(25))).decide().plan())
-                .containsExactly(new Action.ReleaseLease("the store has gone back"));
+                .containsExactly(new Action.ReleaseLease("etcd was restored to an older state"));
         LocalKnowledge old = recorded(StaleDcsCheck.OUTDATED, 3, ago(1), A, B);
         for (Decision decision :
                 List.of(
@@ -318,7 +319,7 @@ class StaleDcsRulesTest {
                         .config(config().usePgRewind())
                         .knowledge(recorded(StaleDcsCheck.OUTDATED, 3, ago(1), A, B));
         assertThat(former.decide().rule()).isEqualTo(RuleId.LEADER_NOT_READY);
-        assertThat(former.decide().because()).startsWith("the store has gone back");
+        assertThat(former.decide().because()).startsWith("etcd was wiped or restored");
         assertThat(former.decide().plan())
                 .contains(new Action.Instance(new PostgresCommand.StartAsStandby(null)));
         assertThat(former.knowledge(recorded(StaleDcsCheck.NONE, 3, null, A, B)).decide().rule())
@@ -459,6 +460,6 @@ class StaleDcsRulesTest {
                 new LocalKnowledge.StaleDcsSuspicion(
                         StaleDcsCheck.WIPED, ago(60), 1_000, false, null);
         assertThat(withoutData().knowledge(doubting(seen, suspicion)).decide().because())
-                .contains("whether whoever has led it still has data");
+                .contains("whether the former leader still has data");
     }
 }

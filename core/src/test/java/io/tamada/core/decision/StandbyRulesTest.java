@@ -282,7 +282,7 @@ class StandbyRulesTest {
                         .directory(primaryData(ControlState.SHUT_DOWN, 2, 1500));
         Decision decision = forked.decide();
         assertThat(decision.rule()).isEqualTo(RuleId.REWIND_NOT_ALLOWED);
-        assertThat(decision.because()).contains("timeline 2 itself");
+        assertThat(decision.because()).contains("itself a primary on timeline 2");
         assertThat(commands(forked.config(config().usePgRewind().removeOnDivergence()).decide()))
                 .containsExactly(new PostgresCommand.WipeAndClone(B, AT_B));
     }

@@ -110,7 +110,7 @@ class StorageRulesTest {
         assertThat(alone.decide().rule()).isEqualTo(RuleId.LEADER_STORAGE_ALONE);
         assertThat(alone.decide().plan().getFirst()).isEqualTo(new Action.RenewLease());
         Scene allFull =
-                alone.members(primary(A), saysWhyNot(replica(B), "its storage refuses writes"));
+                alone.members(primary(A), saysWhyNot(replica(B), "its storage rejects writes"));
         assertThat(allFull.decide().rule()).isEqualTo(RuleId.LEADER_STORAGE_ALONE);
     }
 

@@ -103,7 +103,7 @@ class SwitchoverRulesTest {
     void whoDoesNotStreamIsWaitedForAMomentBeforeTheStop() {
         Scene scene = asked(begun(4000)).process(answering(SyncFacts.primary("")));
         assertThat(scene.decide().plan()).doesNotContain(STOP);
-        assertThat(scene.decide().because()).contains("does not stream yet");
+        assertThat(scene.decide().because()).contains("is not streaming yet");
         SwitchoverProgress longAgo = new SwitchoverProgress(REVISION, ago(10), lsn(4000), false);
         assertThat(scene.switchover(longAgo).decide().plan()).contains(STOP);
         assertThat(
@@ -157,7 +157,7 @@ class SwitchoverRulesTest {
         SwitchoverProgress longAgo = new SwitchoverProgress(REVISION, ago(5), lsn(4000), false);
         Decision silent =
                 asked(longAgo).peers(new PeerReport.Unreachable(B, "connection refused")).decide();
-        assertThat(silent.because()).contains("b cannot be asked (connection refused)");
+        assertThat(silent.because()).contains("b is unreachable (connection refused)");
         Decision unknown = asked(null).peers(standbyPeer(C, 5000)).decide();
         assertThat(unknown.because()).contains("there is no member b");
     }
@@ -177,11 +177,11 @@ class SwitchoverRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "b, c, from b to c: cannot be: a leads not b",
-        ", a, done: a leads (from whoever leads to a)",
-        "b, a, done: a leads (from b to a)",
-        "b, , done: a leads (from b to whoever fits best)",
-        "a, c, from a to c: cannot be: there is no member c"
+        "b, c, from b to c: not possible: a is the leader not b",
+        ", a, completed: a is the leader (from the current leader to a)",
+        "b, a, completed: a is the leader (from b to a)",
+        "b, , completed: a is the leader (from b to the best candidate)",
+        "a, c, from a to c: not possible: there is no member c"
     })
     void aRequestThatDoesNotFitOrIsDoneIsCleared(
             @Nullable String leader, @Nullable String candidate, String because) {
@@ -214,13 +214,13 @@ class SwitchoverRulesTest {
                 .isEqualTo(RuleId.SWITCHOVER_PREPARES);
         Decision stale = scene.requestDueIn(Duration.ofSeconds(-16)).decide();
         assertThat(stale.rule()).isEqualTo(RuleId.SWITCHOVER_CLEARED);
-        assertThat(stale.because()).contains("its time has passed");
+        assertThat(stale.because()).contains("the scheduled time has passed");
     }
 
     @Test
     void aTimeThatCannotBeReadIsCleared() {
         assertThat(asked(null).failover(scheduled(null)).decide().because())
-                .contains("its time cannot be read");
+                .contains("the scheduled time is invalid");
     }
 
     @Test
@@ -228,7 +228,7 @@ class SwitchoverRulesTest {
         Scene paused = asked(null).config(config().pause());
         assertThat(paused.decide().plan()).contains(CHECKPOINT);
         assertThat(paused.failover(request("a", null)).decide().because())
-                .contains("in pause a candidate must be named");
+                .contains("a candidate must be named while the cluster is paused");
         Scene candidate = leaderless("a").config(config().pause());
         assertThat(candidate.decide().rule()).isEqualTo(RuleId.REQUESTED_TAKES_OVER);
         Scene holder =
@@ -254,7 +254,7 @@ class SwitchoverRulesTest {
     void theOthersStandBackForOneTtlAsLongAsTheCandidateIsThere() {
         Decision decision = leaderless("b").decide();
         assertThat(decision.rule()).isEqualTo(RuleId.REQUESTED_AWAITED);
-        assertThat(decision.because()).contains("b is asked to lead");
+        assertThat(decision.because()).contains("b is the requested candidate");
         assertThat(leaderless("b").leaderlessSince(ago(30)).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
         assertThat(leaderless("b").peers(new PeerReport.Unreachable(B, "gone")).decide().rule())
@@ -267,7 +267,8 @@ class SwitchoverRulesTest {
         Scene behind =
                 leaderless("b").peers(new PeerReport.Unreachable(B, "no answer")).optime(5100);
         assertThat(behind.decide().rule()).isEqualTo(RuleId.REQUESTED_AWAITED);
-        assertThat(behind.decide().because()).contains("it lacks 100 bytes of what c wrote last");
+        assertThat(behind.decide().because())
+                .contains("it lacks the last 100 bytes of WAL that c wrote");
         assertThat(behind.leaderlessSince(ago(30)).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
     }

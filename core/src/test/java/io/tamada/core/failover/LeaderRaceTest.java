@@ -94,7 +94,7 @@ class LeaderRaceTest {
         var tagged =
                 new PeerReport.Answered(
                         B, true, timeline(2), lsn(1), tags("nofailover", true), true);
-        assertThat(standby(tagged)).contains("b answers and runs as primary");
+        assertThat(standby(tagged)).contains("b is reachable and running as a primary");
     }
 
     @Test
@@ -149,6 +149,6 @@ class LeaderRaceTest {
     @Test
     void aPrimaryMayNotContinueBesideOneOfANewerTimeline() {
         own = primaryStatus(2, 9999);
-        assertThat(primary(primaryPeer(B, 3, 1))).contains("b runs as primary");
+        assertThat(primary(primaryPeer(B, 3, 1))).contains("b is running as a primary");
     }
 }

@@ -68,7 +68,7 @@ class SyncRaceTest {
     @Test
     void onlyAListedStandbyMayLead() {
         published("b", 0, "c");
-        assertThat(standby()).contains("no synchronous standby").contains("etcd key 'sync'");
+        assertThat(standby()).contains("not a synchronous standby").contains("etcd key 'sync'");
         published("b", 0, "c", "A");
         assertThat(standby()).isNull();
     }
@@ -133,8 +133,8 @@ class SyncRaceTest {
     @Test
     void aPeerThatRunsAsPrimaryKeepsOutWhoeverItIs() {
         published("b", 0, "a");
-        assertThat(standby(primaryPeer(B, 1, 5000))).contains("runs as primary");
-        assertThat(standby(primaryPeer(C, 1, 5000))).contains("runs as primary");
+        assertThat(standby(primaryPeer(B, 1, 5000))).contains("running as a primary");
+        assertThat(standby(primaryPeer(C, 1, 5000))).contains("running as a primary");
     }
 
     @Test
@@ -154,10 +154,11 @@ class SyncRaceTest {
         published("b", 1, "a", "c");
         assertThat(standby(replayingPeer(C, 1, 4000)))
                 .contains("0 of the 1 votes")
-                .contains("still to replay the WAL")
+                .contains("cannot vote until they have replayed their local WAL")
                 .endsWith(": c");
         assertThat(standby(replayingPeer(C, 1, 5001))).contains("Wal position of c is ahead");
-        assertThat(standby(new PeerReport.Unreachable(C, "gone"))).doesNotContain("replays");
+        assertThat(standby(new PeerReport.Unreachable(C, "gone")))
+                .doesNotContain("replayed their local WAL");
         settings = config().synchronous(SynchronousMode.ON);
         published("b", 0, "a", "c");
         assertThat(standby(replayingPeer(C, 1, 4000))).as("everybody has everything").isNull();

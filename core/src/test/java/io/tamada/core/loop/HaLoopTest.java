@@ -253,7 +253,7 @@ class HaLoopTest {
     @Test
     void anAgentLeavesAPrimaryToASuccessorOnlyWithAGuardTimeAndAStore() {
         lead();
-        assertThat(whyNoRestart(0)).contains("neither guard nor watchdog");
+        assertThat(whyNoRestart(0)).contains("neither the guard nor the watchdog");
         fencing.status =
                 new FencingStatus(
                         new FencingStatus.Layer(
@@ -470,7 +470,7 @@ class HaLoopTest {
         assertThat(store.calls).endsWith("release");
         shows(null);
         tickAt(22);
-        assertThat(loop.exit()).isEqualTo(new Action.Exit(0, "shut down"));
+        assertThat(loop.exit()).isEqualTo(new Action.Exit(0, "shutdown complete"));
     }
 
     @Test
@@ -579,7 +579,7 @@ class HaLoopTest {
     @Test
     void besideALeaderAServerThatDoesNotRunSpeaksAgainstAMember() {
         settings.config = config().pause();
-        assertThat(whyNotBeside(downServer())).isEqualTo("its server does not run");
+        assertThat(whyNotBeside(downServer())).isEqualTo("its server is not running");
         assertThat(
                         whyNotBeside(
                                 new LocalPostgres(
@@ -593,7 +593,7 @@ class HaLoopTest {
                                         standbyData(1, 5000),
                                         Facts.notAnswering(),
                                         new ServerTask.None())))
-                .isEqualTo("its server does not answer yet");
+                .isEqualTo("its server is not responding yet");
     }
 
     @Test
@@ -618,7 +618,7 @@ class HaLoopTest {
                                         new DataDirectory.Empty(),
                                         down(),
                                         Facts.running(ServerTask.TaskKind.CLONE))))
-                .isEqualTo("its data are to be replaced by a new copy");
+                .isEqualTo("it must be re-cloned first");
     }
 
     @Test

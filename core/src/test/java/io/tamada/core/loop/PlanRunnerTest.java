@@ -200,7 +200,7 @@ class PlanRunnerTest {
                         new PostgresCommand.Promote(new Timeline(2)),
                         new PostgresCommand.StartAsPrimary())) {
             assertThat(run(TIMING, new Action.Instance(command)).reason())
-                    .contains("lease does not cover");
+                    .contains("lease is not confirmed");
         }
         holdLease();
         now = in(30);
@@ -210,7 +210,7 @@ class PlanRunnerTest {
                                         new Action.Instance(
                                                 new PostgresCommand.Promote(new Timeline(2))))
                                 .reason())
-                .contains("lease does not cover");
+                .contains("lease is not confirmed");
         assertThat(postgres.submitted).isEmpty();
     }
 
@@ -265,7 +265,7 @@ class PlanRunnerTest {
                                         new Action.Instance(
                                                 new PostgresCommand.Promote(new Timeline(2))))
                                 .reason())
-                .contains("lease does not cover");
+                .contains("lease is not confirmed");
         assertThat(postgres.submitted).isEmpty();
     }
 
@@ -367,7 +367,7 @@ class PlanRunnerTest {
         store.calls.clear();
         now = in(30);
         assertThat(run(TIMING, new Action.WriteSync(SyncState.leaderOnly(A))).reason())
-                .contains("does not cover this moment");
+                .contains("is not confirmed for the current time");
         assertThat(store.calls).isEmpty();
     }
 

@@ -43,7 +43,8 @@ class RebuildCheckTest {
                 .contains("was a primary");
         assertThat(whyNot(config(), PURE_STANDBY, RewindCheck.DIVERGED, 100)).contains("line");
         assertThat(whyNot(config(), PURE_STANDBY, RewindCheck.UNKNOWN, 100)).contains("line");
-        assertThat(whyNot(config(), PURE_STANDBY, RewindCheck.ON_LINE, 5001)).contains("reaches");
+        assertThat(whyNot(config(), PURE_STANDBY, RewindCheck.ON_LINE, 5001))
+                .contains("its WAL ends at");
         for (var allowed :
                 new Facts.ConfigBuilder[] {
                     config().removeOnDivergence(), config().removeOnRewindFailure()
@@ -73,7 +74,7 @@ class RebuildCheckTest {
             assertThat(ofCopy(rejoinState)).isNull();
             rejoinState = rejoinState.afterCopy(NOW.plus(Duration.ofMinutes(copies)));
         }
-        assertThat(ofCopy(rejoinState)).startsWith("3 new copies in a row have never streamed");
+        assertThat(ofCopy(rejoinState)).startsWith("3 re-clones in a row never started streaming");
         assertThat(ofCopy(rejoinState.arrived())).isNull();
     }
 

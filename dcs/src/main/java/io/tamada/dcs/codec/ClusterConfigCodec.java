@@ -178,7 +178,7 @@ public final class ClusterConfigCodec {
                 ClusterSettings.STANDBY_CLUSTER.key(),
                 node,
                 "an object with host, port or restore_command",
-                "no other cluster to follow");
+                "no standby cluster");
     }
 
     private int port(@Nullable String port, JsonNode source) {

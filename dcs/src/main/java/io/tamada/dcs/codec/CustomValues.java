@@ -61,7 +61,8 @@ final class CustomValues {
             OffsetDateTime.parse(node.asText());
             return node.asText();
         } catch (DateTimeParseException _) {
-            values.report(setting.key(), node, "a time in ISO 8601 with a zone", "none");
+            values.report(
+                    setting.key(), node, "a time in ISO 8601 format with a time zone", "none");
             return null;
         }
     }
@@ -158,13 +159,13 @@ final class CustomValues {
             if (!PARAMETER.matcher(name).matches()) {
                 // Such a name could add lines to postgresql.conf.
                 warnings.warn(
-                        "config: %s: found '%s', expected names of PostgreSQL's parameters"
+                        "config: %s: found '%s', expected names of PostgreSQL parameters"
                                 .formatted(setting.key(), CONTROL.matcher(name).replaceAll("?")));
             } else if (value.isContainerNode()) {
                 values.report(
                         setting.key() + "." + name,
                         value,
-                        "a text, a number or a truth value",
+                        "a string, a number or a Boolean value",
                         "nothing");
             } else {
                 parameters.put(

@@ -4,8 +4,8 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/// One key's meaning, kept from reading to reading. While the value stays the same it is not
-/// decoded again; a value that cannot be decoded leaves what was understood before it.
+/// Caches the decoded value of one key between reads. An unchanged value is not decoded again. If a
+/// value cannot be decoded, the last valid one is kept.
 final class DecodeCache<T> {
 
     /// Null when the value cannot be read.
@@ -39,10 +39,10 @@ final class DecodeCache<T> {
                 warnings.warn(
                         "the key '"
                                 + key
-                                + "' of the store holds no valid JSON of its kind; "
+                                + "' in etcd does not contain the expected JSON; "
                                 + (meaning == null
-                                        ? "it is taken as absent"
-                                        : "the last good value stays in force"));
+                                        ? "it is treated as absent"
+                                        : "the last valid value stays in effect"));
             } else {
                 meaning = understood;
             }

@@ -109,8 +109,8 @@ final class DynamicValues implements SettingValues {
     private static String expected(SettingType<?> type) {
         return switch (type) {
             case SettingType.BooleanType() -> "true or false";
-            case SettingType.TextType(), SettingType.NameType() -> "a text";
-            case SettingType.TextListType() -> "a list of texts";
+            case SettingType.TextType(), SettingType.NameType() -> "a string";
+            case SettingType.TextListType() -> "a list of strings";
             case SettingType.IntegerType(int minimum, int maximum) -> range(minimum, maximum);
             case SettingType.DurationType(boolean allowsZero) ->
                     allowsZero ? "a number of seconds" : "a number of seconds above zero";

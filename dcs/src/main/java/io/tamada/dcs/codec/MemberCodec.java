@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The value of a `members/NAME` key. What Tamada has to say beyond Patroni stands in an object
-/// of its own, which Patroni ignores.
+/// The value of a `members/NAME` key. Fields that only Tamada uses are in a separate object, which
+/// Patroni ignores.
 public final class MemberCodec {
 
     /// Fields that change with every byte of WAL.
@@ -111,7 +111,10 @@ public final class MemberCodec {
     public static @Nullable Member decode(MemberName name, Bytes value, Warnings warnings) {
         ObjectNode json = DcsJson.parseObject(value);
         if (json == null) {
-            warnings.warn("the member " + name + " is left out: its value is not a JSON object");
+            warnings.warn(
+                    "the member "
+                            + name
+                            + " is ignored, because its value in etcd is not a JSON object");
             return null;
         }
         ObjectNode own =
@@ -175,11 +178,11 @@ public final class MemberCodec {
         return null;
     }
 
-    /// Whether the two values say different things apart from how far the WAL has come. Members
-    /// that woke each other for every byte would never sleep.
+    /// Returns whether the two values differ in anything but WAL positions. If every change of
+    /// position woke the other members, they would never sleep.
     public static boolean differBeyondPositions(Bytes before, Bytes after) {
         if (withoutPositions(before).equals(withoutPositions(after))) {
-            // By far the most changes, and no need to understand them.
+            // This is by far the most frequent change, and it needs no parsing.
             return false;
         }
         ObjectNode old = DcsJson.parseObject(before);

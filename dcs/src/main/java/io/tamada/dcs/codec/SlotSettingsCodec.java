@@ -27,7 +27,7 @@ final class SlotSettingsCodec {
     private static final String NAME = "[a-z0-9_]{1,63}";
 
     private static final String EXPECTED_BUDGET =
-            "a number of bytes, such as 10GB, or a percentage of the free room, such as 50%";
+            "a number of bytes, such as 10GB, or a percentage of the free disk space, such as 50%";
 
     private final DynamicValues values;
 
@@ -63,10 +63,7 @@ final class SlotSettingsCodec {
         }
         if (!(node instanceof ObjectNode slots)) {
             values.report(
-                    ClusterSettings.SLOTS.key(),
-                    node,
-                    "an object with a slot's name for each key",
-                    "{}");
+                    ClusterSettings.SLOTS.key(), node, "an object whose keys are slot names", "{}");
             return permanent;
         }
         for (Map.Entry<String, JsonNode> slot : slots.properties()) {
@@ -75,8 +72,8 @@ final class SlotSettingsCodec {
                 values.report(
                         key,
                         slot.getValue(),
-                        "a name of up to 63 lower case letters, digits and underscores",
-                        "no such slot");
+                        "a name of up to 63 lowercase letters, digits and underscores",
+                        "no slot");
                 continue;
             }
             Permanent wanted = permanent(key, slot.getValue());
@@ -92,7 +89,7 @@ final class SlotSettingsCodec {
             return new Permanent(null, ClusterKind.ANY);
         }
         if (!(node instanceof ObjectNode slot)) {
-            values.report(key, node, "an object with 'type'", "no such slot");
+            values.report(key, node, "an object with 'type'", "no slot");
             return null;
         }
         String database = DcsJson.scalar(slot, ClusterSettings.SLOT_DATABASE.name());
@@ -105,16 +102,13 @@ final class SlotSettingsCodec {
             case "logical" -> {
                 if (database == null || plugin == null) {
                     values.report(
-                            key,
-                            node,
-                            "'database' and 'plugin' for a logical slot",
-                            "no such slot");
+                            key, node, "'database' and 'plugin' for a logical slot", "no slot");
                     yield null;
                 }
                 yield new Permanent(new Logical(database, plugin), kind);
             }
             default -> {
-                values.report(key + ".type", node, "physical or logical", "no such slot");
+                values.report(key + ".type", node, "physical or logical", "no slot");
                 yield null;
             }
         };

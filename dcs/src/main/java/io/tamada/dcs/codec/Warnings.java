@@ -1,14 +1,16 @@
 package io.tamada.dcs.codec;
 
-/// Hears what was wrong with values that others have written.
+/// Receives the problems with values that other processes have written.
 public interface Warnings {
 
-    /// @param message one, about the whole of what was found.
+    /// Reports a problem.
+    ///
+    /// @param message a complete description of what was found.
     void warn(String message);
 
-    /// A setting that is not used as it was written.
+    /// Reports a setting that is not used as it was written.
     ///
-    /// @param document the key in the store.
+    /// @param document the key in etcd.
     /// @param setting its path in the document.
     /// @param found its value, as JSON.
     /// @param expected what it should have been.
@@ -16,7 +18,7 @@ public interface Warnings {
     default void wrong(
             String document, String setting, String found, String expected, String instead) {
         warn(
-                "in the key '%s' of the store: %s is %s, expected %s; %s is used instead"
+                "in the etcd key '%s': %s is %s, expected %s; %s is used instead"
                         .formatted(document, setting, found, expected, instead));
     }
 }

@@ -44,7 +44,7 @@ final class ChannelFactory {
     ChannelFactory(EtcdClientSettings settings, EventLoopGroup loops) {
         this.loops = loops;
         protocol = settings.protocol();
-        // A domain's records say whether its endpoints speak TLS.
+        // The SRV records of a domain determine whether its endpoints use TLS.
         boolean mayNeed =
                 protocol == EtcdClientSettings.EtcdProtocol.HTTPS
                         || settings.search().domain() != null;
@@ -67,10 +67,10 @@ final class ChannelFactory {
                     () -> context(settings),
                     problem -> {
                         if (problem == null) {
-                            LOG.debug("the certificates for etcd were read again");
+                            LOG.debug("reloaded the certificates for etcd");
                         } else {
                             LOG.warn(
-                                    "{}; the certificates of before stay in use",
+                                    "{}; the previous certificates stay in use",
                                     problem.getMessage());
                         }
                     });
@@ -95,7 +95,7 @@ final class ChannelFactory {
         try {
             return builder.build();
         } catch (SSLException unusable) {
-            throw new IllegalStateException("no TLS in this JVM", unusable);
+            throw new IllegalStateException("this JVM does not support TLS", unusable);
         }
     }
 
@@ -108,7 +108,7 @@ final class ChannelFactory {
         }
     }
 
-    /// The same for endpoints that speak this.
+    /// Returns a factory for endpoints that use the given protocol.
     ChannelFactory withProtocol(EtcdClientSettings.EtcdProtocol wanted) {
         return wanted == protocol ? this : new ChannelFactory(loops, wanted, tls);
     }

@@ -6,22 +6,22 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The way of one call over the endpoints within its timeout. In the first round nobody is waited
-/// for long, because there are others; every further round has twice the patience, because a slow
-/// etcd is not a stopped one.
+/// Tracks one call across the endpoints within its timeout. In the first round each endpoint gets a
+/// short timeout, because there are others to try. Each further round doubles the timeout, because
+/// etcd may only be slow.
 final class EndpointRetry {
 
     /// The longest that one endpoint is waited for in the first round when there are others.
     private static final Duration MAX_FIRST_TRY = Duration.ofSeconds(1);
 
-    /// After all endpoints have failed, so long nobody is asked.
+    /// The delay before the next round after all endpoints have failed.
     private static final Duration ROUND_DELAY = Duration.ofMillis(100);
 
-    /// With less time than this nobody is asked: the answer could not come, and the endpoint
-    /// would be blamed for it.
+    /// No request is sent with less time than this. The response could not arrive, and the endpoint
+    /// would be blamed.
     private static final Duration MIN_TRY = Duration.ofMillis(10);
 
-    /// With less time than this left nobody is asked a second time.
+    /// No request is repeated with less time than this.
     private static final Duration MIN_LATER_TRY = Duration.ofMillis(100);
 
     /// Doubling stops here; the end of the timeout is nearer anyway.
@@ -76,7 +76,7 @@ final class EndpointRetry {
         return Duration.ofNanos(Math.max(1, Math.min(nanos, leftNanos())));
     }
 
-    /// All the time there is.
+    /// Returns the remaining time of the call.
     Duration left() {
         return Duration.ofNanos(Math.max(1, leftNanos()));
     }
@@ -110,7 +110,9 @@ final class EndpointRetry {
 
     <A> KvResult<A> exhausted() {
         String unasked =
-                endpoints.count() == 0 ? "no endpoint is known" : "there was no time to ask";
+                endpoints.count() == 0
+                        ? "no endpoint is known"
+                        : "no time was left to send the request";
         // Another call may have had an answer meanwhile.
         String faults = String.join("; ", endpoints.faults());
         String reason = hasFailed && !faults.isEmpty() ? faults : unasked;

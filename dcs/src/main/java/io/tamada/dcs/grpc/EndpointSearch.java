@@ -14,16 +14,16 @@ import javax.naming.NamingException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the endpoints that the configuration does not name: by a domain's SRV records, and by
-/// asking etcd for its members. Without this a configuration with one endpoint would lose the
-/// store together with it, and none would follow an etcd whose members change.
+/// Finds the endpoints that the configuration does not name, from SRV records and from etcd's
+/// member list. Otherwise an agent with one configured endpoint would lose etcd when that endpoint
+/// fails, and no agent would follow changes of etcd's membership.
 ///
-/// It has a thread of its own: no question about names may hold up one about the leader.
+/// The search has its own thread, so that a name lookup never delays a call about the leader lock.
 final class EndpointSearch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EndpointSearch.class);
 
-    /// The connection is being opened: what asks it now must find somebody there.
+    /// The first lookup is awaited this long, so that the first call finds an endpoint.
     private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
@@ -62,7 +62,8 @@ final class EndpointSearch implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("tamada-etcd-search").unstarted(this::run);
     }
 
-    /// Begins. Where no endpoint is named it waits for the first answer of DNS, for a while.
+    /// Starts the search. If no endpoint is configured, it waits a limited time for the first DNS
+    /// response.
     void start() {
         EtcdClientSettings.EndpointDiscovery search = settings.search();
         if (search.domain() == null && !search.members()) {
@@ -92,10 +93,10 @@ final class EndpointSearch implements AutoCloseable {
                 known = lookUp();
                 known &= !areMembersDue() || queryMembers();
             } catch (InterruptedException _) {
-                // Closed, or nobody's business: the loop finds out.
+                // The loop condition detects whether the search was closed.
                 known = false;
             } catch (RuntimeException bug) {
-                LOG.error("the search for etcd's endpoints has failed and goes on", bug);
+                LOG.error("discovery of the etcd endpoints failed and will be retried", bug);
                 known = false;
             }
             pause = known ? DELAY_AFTER_SUCCESS : DELAY_AFTER_FAILURE;
@@ -122,7 +123,7 @@ final class EndpointSearch implements AutoCloseable {
         } catch (NamingException | IllegalArgumentException failure) {
             if (!warned) {
                 LOG.warn(
-                        "etcd3.srv: {} names no endpoints of etcd, asking again every {} s: {}",
+                        "etcd3.srv: found no etcd endpoints for {}; retrying every {} s: {}",
                         search.domain(),
                         DELAY_AFTER_FAILURE.toSeconds(),
                         failure.getMessage());
@@ -132,7 +133,7 @@ final class EndpointSearch implements AutoCloseable {
         }
     }
 
-    /// An election or an endpoint in trouble may be a change of members.
+    /// An election or a failing endpoint may indicate a change of membership.
     private boolean areMembersDue() {
         return endpoints.term() != listedInTerm
                 || !endpoints.unreachable().isEmpty()
@@ -164,16 +165,17 @@ final class EndpointSearch implements AutoCloseable {
                 }
                 ofMembers = clientAddresses(answer.getMembersList(), protocol);
                 listedNanos = System.nanoTime();
-                // A member that has not begun, or still learns, will have an address soon.
+                // A member that has not started, or is still a learner, will have an address soon.
                 listedInTerm = ofMembers.size() < answer.getMembersCount() ? -1 : endpoints.term();
                 if (settings.endpoints().stream().noneMatch(HostPort::isLoopback)) {
-                    // Of another machine: here somebody else may answer there.
+                    // A loopback address of another machine may belong to a different server on
+                    // this machine.
                     ofMembers = ofMembers.stream().filter(a -> !a.isLoopback()).toList();
                 }
                 report();
                 yield true;
             }
-            // Whoever needs etcd tells of it.
+            // The failure is reported by the calls that need etcd.
             case CallAttempt.Failed<MemberListResponse> _ -> false;
         };
     }
@@ -193,8 +195,8 @@ final class EndpointSearch implements AutoCloseable {
         }
     }
 
-    /// Where members say that clients reach them. A member that has none has not begun yet; a
-    /// learner serves nobody.
+    /// Returns the client addresses that the members advertise. A member without one has not
+    /// started yet, and a learner serves no clients.
     static List<HostPort> clientAddresses(List<Member> members, EtcdProtocol protocol) {
         List<String> urls = new ArrayList<>();
         for (Member member : members) {

@@ -27,10 +27,11 @@ final class Endpoints {
     /// An endpoint that refuses says so at once; asking again costs little.
     private static final Duration AVOID_REFUSING = Duration.ofSeconds(1);
 
-    /// An endpoint that was left behind by its cluster catches up or does not.
+    /// A stale endpoint needs some time to catch up with its cluster.
     private static final Duration AVOID_STALE = Duration.ofSeconds(5);
 
-    /// Longer than a leader of etcd goes on that has lost its followers: one election timeout.
+    /// This is longer than an etcd leader keeps its role after losing its followers, which is one
+    /// election timeout.
     private static final Duration RECREATED_AFTER = Duration.ofSeconds(10);
 
     /// Those that the configuration names.
@@ -47,7 +48,9 @@ final class Endpoints {
 
     private final Duration recreatedAfter;
 
-    /// @param endpointLog what other connections to the same etcd have told of it.
+    /// Creates the list of endpoints.
+    ///
+    /// @param endpointLog what other connections to the same etcd have already logged.
     Endpoints(List<Endpoint> named, EndpointLog endpointLog) {
         this(named, endpointLog, RECREATED_AFTER);
     }
@@ -62,7 +65,7 @@ final class Endpoints {
     /// @param current the place of the one that answered last.
     private record Ring(List<Endpoint> all, int current) {}
 
-    /// Is run before somebody is asked, when the endpoints are known to somebody else.
+    /// Sets a task that runs before each request, for endpoints that another component maintains.
     void refreshBy(Runnable source) {
         refresh = source;
         source.run();
@@ -86,7 +89,8 @@ final class Endpoints {
         return ring.all().size();
     }
 
-    /// The trouble with each, in an order that stays: the same trouble is the same text.
+    /// Returns the problem of each endpoint in a stable order, so that the same problems give the
+    /// same text.
     List<String> faults() {
         return ring.all().stream()
                 .filter(endpoint -> !endpoint.fault().isEmpty())
@@ -109,11 +113,11 @@ final class Endpoints {
         return now.all().isEmpty() ? null : now.all().get(now.current());
     }
 
-    /// Endpoints found beside the named ones: they are asked after them, and take the place of
-    /// those found before. The one in use stays so if it is still there; calls under
-    /// way to one that is not come to their end.
+    /// Sets the discovered endpoints. They are tried after the configured ones, and replace those
+    /// that were discovered before. The current endpoint stays in use if it is still listed. Calls
+    /// in progress to a removed endpoint are allowed to finish.
     ///
-    /// @param opened makes an endpoint of an address that is new.
+    /// @param opened creates the endpoint for a new address.
     synchronized void found(List<HostPort> addresses, Function<HostPort, Endpoint> opened) {
         Endpoint settled = current();
         List<Endpoint> all = new ArrayList<>(named);
@@ -126,7 +130,7 @@ final class Endpoints {
         List<Endpoint> before = ring.all();
         if (!all.equals(before)) {
             if (endpointLog.isNewlyKnown(all.toString())) {
-                LOG.info("etcd has the endpoints {}", all);
+                LOG.info("the etcd endpoints are {}", all);
             }
             ring = new Ring(List.copyOf(all), Math.max(0, all.indexOf(settled)));
             for (Endpoint endpoint : before) {
@@ -178,7 +182,7 @@ final class Endpoints {
         // It may have left etcd while it answered.
         if (index >= 0) {
             if (endpointLog.isNewlyAsked(endpoint.address())) {
-                LOG.info("etcd is now asked at {}", endpoint);
+                LOG.info("switched to the etcd endpoint {}", endpoint);
             }
             ring = new Ring(ring.all(), index);
         }
@@ -203,7 +207,7 @@ final class Endpoints {
         failed(endpoint, AVOID_REFUSING, reason);
     }
 
-    /// Said once, until the endpoint answers again.
+    /// Records a failure, which is logged once until the endpoint responds again.
     private void failed(Endpoint endpoint, Duration avoid, String reason) {
         if (isNewProblem(endpoint, EndpointProblem.UNREACHABLE)) {
             LOG.warn("etcd at {} does not answer: {}", endpoint, reason);
@@ -219,33 +223,34 @@ final class Endpoints {
         OTHER_CLUSTER
     }
 
-    /// Judges who has answered. The cluster that was met first is ours; another one is believed
-    /// only when every endpoint has come to speak for it, because then etcd was made anew. Of those
-    /// that only the former cluster has told of it is enough that they answer no more, and of a
-    /// minority of the named ones: the former cluster cannot live there.
+    /// Checks the origin of a response. The first etcd cluster that responded is trusted. Another
+    /// cluster is accepted only when every endpoint belongs to it, because etcd was then recreated.
+    /// Endpoints that were discovered through the former cluster, and a minority of the configured
+    /// ones, may instead be unreachable, because the former cluster cannot run on them alone.
     synchronized EndpointState judge(Endpoint endpoint, Header header) {
         endpoint.answeredFrom(header.clusterId(), header.raftTerm());
         if (header.clusterId() != clusterId) {
             if (clusterId != 0 && !allReport(known -> known.clusterId() == header.clusterId())) {
                 if (isNewProblem(endpoint, EndpointProblem.OTHER_CLUSTER)) {
                     LOG.warn(
-                            "etcd at {} belongs to another cluster than before; if etcd was made"
-                                    + " anew, correct etcd3.hosts and restart this agent",
+                            "etcd at {} belongs to a different etcd cluster than"
+                                    + " before; if etcd was recreated, correct etcd3.hosts and"
+                                    + " restart this agent",
                             endpoint);
                 }
                 endpoint.avoidFor(AVOID_STALE);
                 return EndpointState.OTHER_CLUSTER;
             }
             if (clusterId != 0 && endpointLog.isNewCluster(header.clusterId())) {
-                LOG.warn("the endpoints of etcd belong to another cluster than before");
+                LOG.warn("the etcd endpoints belong to a different etcd cluster than before");
             }
             clusterId = header.clusterId();
             highestTerm = 0;
         }
         if (header.raftTerm() < highestTerm && isRecreated()) {
             LOG.warn(
-                    "etcd was in term {} and is in term {} by all of its endpoints: it was emptied or"
-                            + " restored",
+                    "etcd was in term {}, but all of its endpoints report term {}: it"
+                            + " was wiped or restored from a snapshot",
                     highestTerm,
                     header.raftTerm());
             highestTerm = 0;
@@ -253,7 +258,8 @@ final class Endpoints {
         if (header.raftTerm() < highestTerm) {
             if (isNewProblem(endpoint, EndpointProblem.STALE)) {
                 LOG.warn(
-                        "etcd at {} is left behind in term {}, the cluster is in term {}",
+                        "etcd at {} is stale: it is in term {}, but the etcd cluster is"
+                                + " in term {}",
                         endpoint,
                         header.raftTerm(),
                         highestTerm);
@@ -270,9 +276,9 @@ final class Endpoints {
         return endpointLog.isNewProblem(this, endpoint.address(), problem);
     }
 
-    /// Of an etcd that was emptied or restored with the members it had, the cluster has the same
-    /// name and begins again at a low term. A member that was left behind stands alone with its
-    /// term, and a leader that was deposed unheard gives up within moments.
+    /// Returns whether etcd was wiped or restored with the same members. Such a cluster keeps its
+    /// ID and starts again at a low term. In contrast, a stale member is alone with its term, and a
+    /// deposed leader steps down within moments.
     private boolean isRecreated() {
         long highest = highestTerm;
         if (!allReport(known -> known.term() > 0 && known.term() < highest)) {
@@ -294,7 +300,7 @@ final class Endpoints {
             if (isSaid.test(endpoint)) {
                 speaking += isNamed ? 1 : 0;
             } else if (!endpoint.hasFailed() || !endpoint.isAvoided()) {
-                // It has not been asked of late.
+                // The endpoint has not been queried recently.
                 return false;
             } else {
                 gone += isNamed ? 1 : 0;

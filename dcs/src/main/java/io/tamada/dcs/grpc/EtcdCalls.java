@@ -12,13 +12,14 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Calls over all endpoints.
+/// Runs calls across all endpoints.
 ///
-/// A call goes to the endpoint that answered last. If that one is silent or refuses, the others
-/// are asked within the same timeout, as long as a second request can do no harm.
+/// A call goes to the endpoint that responded last. If that endpoint is unreachable or refuses the
+/// call, the others are tried within the same timeout, as long as repeating the request is
+/// harmless.
 final class EtcdCalls {
 
-    /// Of a key that need not be there.
+    /// Reads a key that does not have to exist.
     private static final EtcdCall<RangeRequest, RangeResponse, Header> READING =
             new EtcdCall<>(
                     KVGrpc.getRangeMethod(),
@@ -129,7 +130,7 @@ final class EtcdCalls {
                 if (!repeatable) {
                     return new KvResult.Answered<>(answer);
                 }
-                tour.failedAt(endpoint, "left behind in an older term");
+                tour.failedAt(endpoint, "is stale (in an older term)");
             }
             case OTHER_CLUSTER -> {
                 if (!repeatable) {

@@ -21,10 +21,11 @@ final class EtcdErrors {
                     "user name is empty", CallAttempt.CallFailure.TOKEN_REFUSED,
                     "revision of auth store is old", CallAttempt.CallFailure.TOKEN_REFUSED,
                     "database space exceeded", CallAttempt.CallFailure.REJECTED,
-                    // Said only to who would change the members: a voter has not been heard of
-                    // lately.
+                    // etcd returns this only for membership changes, when a voting member has not
+                    // responded recently.
                     "etcdserver: unhealthy cluster", CallAttempt.CallFailure.REJECTED,
-                    // It has just started, and does not know yet what the others can do.
+                    // The member has just started, and does not know the capabilities of the others
+                    // yet.
                     "etcdserver: not capable", CallAttempt.CallFailure.UNAVAILABLE);
 
     static CallAttempt.CallFailure kindOf(Status status) {
@@ -57,8 +58,9 @@ final class EtcdErrors {
         };
     }
 
-    /// In one line. The innermost cause is where "Connection refused" stands; gRPC's own text
-    /// above it ("io exception", a list of pipeline parts) says nothing.
+    /// Describes the error in one line. The innermost cause has the useful text, such as
+    /// "Connection refused". gRPC's own text ("io exception", a list of pipeline handlers) adds
+    /// nothing.
     static String describe(Status status) {
         Throwable innermost = status.getCause();
         boolean secure = false;
@@ -73,7 +75,7 @@ final class EtcdErrors {
         if (secure) {
             return oneLine(
                     isInterrupted(String.valueOf(inner))
-                            ? "the TLS handshake has not come to its end: " + inner
+                            ? "the TLS handshake did not complete: " + inner
                             : "TLS failed, check the certificates: " + inner);
         }
         String text = text(status);
@@ -83,8 +85,8 @@ final class EtcdErrors {
         return text.isEmpty() ? status.getCode().name() : oneLine(text);
     }
 
-    /// A machine that is busy, or a server that stops: no certificate was refused. Who refuses one
-    /// says so by an alert.
+    /// Returns whether the handshake failed because a machine was busy or a server stopped. A peer
+    /// that rejects a certificate sends an alert instead.
     private static boolean isInterrupted(String reason) {
         return reason.contains("handshake timed out")
                 || reason.contains("Connection closed while SSL/TLS handshake was in progress");

@@ -7,13 +7,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Wakes somebody when keys below a prefix change. Events wake, they do not decide: nothing is
-/// kept of them, and whoever is woken reads for himself.
+/// Wakes a listener when keys below a prefix change. Events only wake the listener, which then
+/// reads the keys itself.
 ///
-/// That makes the watch simple and hard to lose. Every stream begins at the present and wakes
-/// once when etcd has confirmed it, so that whatever happened before is read; no revision has to
-/// be carried over, and no compaction can make one invalid. A stream that ends for whatever
-/// reason (no leader, compaction, a silent end), or that does not answer, is followed by another.
+/// That makes the watch simple and robust. Every stream starts at the current revision and wakes
+/// the listener once when etcd has confirmed it, so that earlier changes are read. No revision has
+/// to be carried over, and no compaction can invalidate one. A stream that ends for any reason, or
+/// that does not respond, is replaced by a new one.
 public final class EtcdWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdWatch.class);
@@ -55,7 +55,7 @@ public final class EtcdWatch implements AutoCloseable {
         thread.start();
     }
 
-    /// How long a stream may be silent before it is asked for a sign of life.
+    /// Sets how long a stream may be idle before a progress notification is requested.
     public void askAfter(Duration silence) {
         rest = silence;
     }
@@ -69,10 +69,10 @@ public final class EtcdWatch implements AutoCloseable {
                 Thread.sleep(pause);
             } catch (InterruptedException _) {
                 if (!closed) {
-                    LOG.warn("the watch was interrupted and goes on");
+                    LOG.warn("the etcd watch was interrupted and will be restarted");
                 }
             } catch (RuntimeException bug) {
-                LOG.error("the watch has failed and goes on", bug);
+                LOG.error("the etcd watch failed and will be restarted", bug);
                 LockSupport.parkNanos(MAX_RETRY_DELAY.toNanos());
             }
         }
@@ -111,7 +111,7 @@ public final class EtcdWatch implements AutoCloseable {
                 Duration overdue =
                         stream.wasConfirmed() ? stream.idleTime().minus(rest) : stream.idleTime();
                 if (overdue.compareTo(IDLE_TIMEOUT) > 0 && asked) {
-                    endpoints.timedOut(endpoint, "the watch is silent");
+                    endpoints.timedOut(endpoint, "the watch does not respond");
                     return stream.wasConfirmed();
                 }
                 asked = !overdue.isNegative();
@@ -137,7 +137,7 @@ public final class EtcdWatch implements AutoCloseable {
         if (closed) {
             return;
         }
-        LOG.debug("the watch at {} ended ({}); another one is begun", endpoint, reason);
+        LOG.debug("the etcd watch at {} ended ({}); starting a new watch", endpoint, reason);
         switch (failure) {
             case TOKEN_REFUSED -> credentials.drop();
             case NO_LEADER, LEARNER, UNAVAILABLE -> endpoints.refusing(endpoint, reason);

@@ -230,7 +230,8 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
                         timeout));
     }
 
-    /// That nobody could be asked has changed nothing, but is no refusal of etcd's.
+    /// Converts the result. If no endpoint could be reached, nothing has changed, but etcd has not
+    /// refused the request either.
     private static <T> EtcdResult<T> result(KvResult<ResponseWithHeader<T>> response) {
         return switch (response) {
             case KvResult.Answered<ResponseWithHeader<T>>(ResponseWithHeader<T> answer) ->
@@ -254,7 +255,10 @@ final class GrpcEtcdCluster implements EtcdCluster, EtcdMaintenance {
         ClientUrl url = ClientUrl.parse(clientUrl);
         if (url == null || url.protocol() != channels.protocol()) {
             return new EtcdResult.Refused<>(
-                    clientUrl + " is no " + channels.protocol() + " address of an etcd");
+                    clientUrl
+                            + " is not a valid "
+                            + channels.protocol()
+                            + " address of an etcd member");
         }
         long end = System.nanoTime() + timeout.toNanos();
         Endpoint member = new Endpoint(url.address(), channels);

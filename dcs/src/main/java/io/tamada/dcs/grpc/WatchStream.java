@@ -28,7 +28,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private volatile boolean confirmed;
     private volatile boolean closed;
     private volatile CallAttempt.CallFailure failure = CallAttempt.CallFailure.UNAVAILABLE;
-    private volatile String reason = "it ended without a word";
+    private volatile String reason = "the stream ended without a reason";
     private @Nullable ClientCall<WatchRequest, WatchResponse> call;
 
     WatchStream(Bytes prefix, ChangeListener listener, Runnable onStart) {
@@ -129,7 +129,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         if (status.isOk()) {
-            end(CallAttempt.CallFailure.UNAVAILABLE, "it ended without a word");
+            end(CallAttempt.CallFailure.UNAVAILABLE, "the stream ended without a reason");
         } else {
             end(EtcdErrors.kindOf(status), EtcdErrors.describe(status));
         }

@@ -54,8 +54,8 @@ final class ClusterConfigCodecTest {
                 .isEqualTo(PauseNote.NONE);
         assertThat(warnings)
                 .containsExactly(
-                        "in the key 'config' of the store: tamada.pause_until is \"06:00\","
-                                + " expected a time in ISO 8601 with a zone; none is used instead");
+                        "in the etcd key 'config': tamada.pause_until is \"06:00\","
+                                + " expected a time in ISO 8601 format with a time zone; none is used instead");
     }
 
     @Test
@@ -223,7 +223,7 @@ final class ClusterConfigCodecTest {
         assertThat(warnings).hasSize(9);
         assertThat(warnings)
                 .contains(
-                        "in the key 'config' of the store: ttl is \"soon\", expected a number of"
+                        "in the etcd key 'config': ttl is \"soon\", expected a number of"
                                 + " seconds above zero; 30 s is used instead");
     }
 

@@ -196,7 +196,7 @@ final class ClusterViewCodecTest {
         put("config", "{\"ttl\":");
         assertThat(Objects.requireNonNull(view().config()).ttl()).isEqualTo(Duration.ofSeconds(20));
         view();
-        assertThat(warnings).singleElement().asString().contains("'config'", "last good value");
+        assertThat(warnings).singleElement().asString().contains("'config'", "last valid value");
         keys.remove("config");
         assertThat(view().config()).isNull();
     }

@@ -111,23 +111,24 @@ final class EndpointLogTest {
         }
         assertThat(said()).containsExactly("etcd at etcd-a:2379 does not answer: no answer");
         both().forEach(c -> c.answers(1, 7, 4));
-        assertThat(said()).containsExactly("etcd is now asked at etcd-b:2379");
+        assertThat(said()).containsExactly("switched to the etcd endpoint etcd-b:2379");
         for (int again = 0; again < 2; again++) {
             both().forEach(c -> c.answers(0, 7, 3));
         }
         assertThat(said())
                 .containsExactly(
-                        "etcd at etcd-a:2379 is left behind in term 3, the cluster is in term 4");
+                        "etcd at etcd-a:2379 is stale: it is in term 3, but the etcd cluster is in term 4");
         for (int again = 0; again < 2; again++) {
             both().forEach(c -> c.answers(0, 8, 9));
         }
         assertThat(said())
                 .containsExactly(
-                        "etcd at etcd-a:2379 belongs to another cluster than before; if etcd was made"
-                                + " anew, correct etcd3.hosts and restart this agent");
+                        "etcd at etcd-a:2379 belongs to a different etcd cluster than before; if etcd was recreated,"
+                                + " correct etcd3.hosts and restart this agent");
         both().forEach(c -> c.answers(1, 8, 9));
         assertThat(said())
-                .containsExactly("the endpoints of etcd belong to another cluster than before");
+                .containsExactly(
+                        "the etcd endpoints belong to a different etcd cluster than before");
     }
 
     @Test
