@@ -12,6 +12,7 @@ import io.tamada.cli.change.ReloadCommand;
 import io.tamada.cli.change.RemoveCommand;
 import io.tamada.cli.change.RestartCommand;
 import io.tamada.cli.doctor.DoctorCommand;
+import io.tamada.cli.explain.ExplainCommand;
 import io.tamada.cli.haproxy.HaproxyConfigCommand;
 import io.tamada.cli.locationapi.LocationApiCommand;
 import io.tamada.cli.node.LeaveCommand;
@@ -78,7 +79,8 @@ public final class CommandLines {
                             HistoryCommand.class,
                             DsnCommand.class,
                             QueryCommand.class);
-            case DIAGNOSE -> List.of(DoctorCommand.class, ReportCommand.class);
+            case DIAGNOSE ->
+                    List.of(DoctorCommand.class, ExplainCommand.class, ReportCommand.class);
             case MAINTAIN ->
                     List.of(
                             LeaderCommand.SwitchoverCommand.class,

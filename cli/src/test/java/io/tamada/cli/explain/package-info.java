@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.cli.explain;
+
+import org.jspecify.annotations.NullMarked;
