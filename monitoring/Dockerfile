@@ -1,4 +1,4 @@
-# Debian's Prometheus, for compose/monitoring.yaml.
+# This image runs Debian's Prometheus for compose/monitoring.yaml.
 FROM debian:trixie-slim
 RUN apt-get update && apt-get install -y --no-install-recommends prometheus && rm -rf /var/lib/apt/lists/*
 USER prometheus

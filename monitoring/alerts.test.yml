@@ -1,5 +1,5 @@
-# promtool test rules alerts.test.yml
-# Each alert has series that fire it, and series near them that do not.
+# To run these tests: promtool test rules alerts.test.yml
+# Each alert has one set of series that fires it, and a similar set that does not.
 rule_files: [alerts.yml]
 tests:
   - interval: 1m
@@ -30,7 +30,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
             exp_annotations:
-              summary: s has two primaries
+              summary: s has more than one primary (possible split brain)
               runbook_url: monitoring/runbooks/TwoPrimaries.md
   - interval: 1m
     input_series:
@@ -48,7 +48,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
             exp_annotations:
-              summary: s has fewer than two running servers
+              summary: s has fewer than two running PostgreSQL servers
               runbook_url: monitoring/runbooks/ClusterUnhealthy.md
   - interval: 1m
     input_series:
@@ -66,7 +66,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, scope: s}
             exp_annotations:
-              summary: No standby of s could take over
+              summary: No standby of s is eligible for promotion
               runbook_url: monitoring/runbooks/NoFailoverCandidate.md
   - interval: 1m
     input_series:
@@ -83,7 +83,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: s, node: b}
             exp_annotations:
-              summary: b does not replicate
+              summary: b is not replicating
               runbook_url: monitoring/runbooks/ReplicationBroken.md
   - interval: 1m
     input_series:
@@ -99,7 +99,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, node: b}
             exp_annotations:
-              summary: b is more than 100 MB behind
+              summary: b has a replication lag of more than 100 MB
               runbook_url: monitoring/runbooks/ReplicationLagHigh.md
   - interval: 1m
     input_series:
@@ -131,7 +131,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
             exp_annotations:
-              summary: s fails over again and again
+              summary: s has failed over more than three times in an hour
               runbook_url: monitoring/runbooks/FailoverFlapping.md
   - interval: 1m
     input_series:
@@ -147,7 +147,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
             exp_annotations:
-              summary: No agent of s gets an answer from etcd
+              summary: No agent of s can reach etcd
               runbook_url: monitoring/runbooks/etcdQuorumLost.md
   - interval: 1m
     input_series:
@@ -182,7 +182,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
             exp_annotations:
-              summary: Nothing would fence a if its agent failed
+              summary: Neither the guard nor a watchdog would fence a if its agent failed
               runbook_url: monitoring/runbooks/GuardMissing.md
   - interval: 1m
     input_series:
@@ -199,7 +199,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: s, name: a}
             exp_annotations:
-              summary: The disk of a takes no writes
+              summary: The disk of a is not accepting writes
               runbook_url: monitoring/runbooks/StorageFailing.md
   - interval: 1m
     input_series:
@@ -215,7 +215,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
             exp_annotations:
-              summary: The disk of a will be full within a day
+              summary: The disk of a is predicted to be full within a day
               runbook_url: monitoring/runbooks/DiskFillsSoon.md
   - interval: 1m
     input_series:
@@ -232,7 +232,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
             exp_annotations:
-              summary: A slot on a holds much WAL back
+              summary: A replication slot on a retains a large amount of WAL
               runbook_url: monitoring/runbooks/SlotRetainsWal.md
   - interval: 1m
     input_series:
@@ -265,7 +265,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, webhook: w}
             exp_annotations:
-              summary: The webhook w takes no events
+              summary: The webhook w is not accepting events
               runbook_url: monitoring/runbooks/WebhookFailing.md
   - interval: 1m
     input_series:
@@ -294,7 +294,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, proxy: primary}
             exp_annotations:
-              summary: HAProxy finds no primary
+              summary: HAProxy has no primary to route writes to
               runbook_url: monitoring/runbooks/HAProxyBackendDown.md
   - interval: 1m
     input_series:
@@ -310,7 +310,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, proxy: primary}
             exp_annotations:
-              summary: HAProxy needs more than 100 ms to connect
+              summary: HAProxy takes more than 100 ms to connect to PostgreSQL
               runbook_url: monitoring/runbooks/HAProxyHighLatency.md
   - interval: 1m
     input_series:
@@ -326,7 +326,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, database: d}
             exp_annotations:
-              summary: Clients wait for a connection to d
+              summary: More than ten clients are waiting in PgBouncer for a connection to d
               runbook_url: monitoring/runbooks/PgBouncerPoolExhausted.md
   - interval: 1m
     input_series:

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. The external label tamada_runbooks says where you publish the folder runbooks.
+# Alerting rules for Prometheus. Set the external label tamada_runbooks to the URL at which you publish the runbooks.
 groups:
   - name: tamada
     rules:
@@ -14,35 +14,35 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.scope }} has two primaries"
+          summary: "{{ $labels.scope }} has more than one primary (possible split brain)"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/TwoPrimaries.md'
       - alert: ClusterUnhealthy
         expr: sum by (scope) (patroni_postgres_running) < 2 or 0 * max by (scope) (max_over_time(patroni_postgres_running[1h])) unless on (scope) patroni_postgres_running
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.scope }} has fewer than two running servers"
+          summary: "{{ $labels.scope }} has fewer than two running PostgreSQL servers"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ClusterUnhealthy.md'
       - alert: NoFailoverCandidate
         expr: max by (scope) (tamada_failover_candidates) == 0 and max by (scope) (tamada_members) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "No standby of {{ $labels.scope }} could take over"
+          summary: "No standby of {{ $labels.scope }} is eligible for promotion"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/NoFailoverCandidate.md'
       - alert: ReplicationBroken
         expr: min by (scope, node) (postgresql_replication_lag_bytes) < 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.node }} does not replicate"
+          summary: "{{ $labels.node }} is not replicating"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ReplicationBroken.md'
       - alert: ReplicationLagHigh
         expr: max by (scope, node) (postgresql_replication_lag_bytes) > 100e6
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} is more than 100 MB behind"
+          summary: "{{ $labels.node }} has a replication lag of more than 100 MB"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/ReplicationLagHigh.md'
       - alert: FailoverOccurred
         expr: max by (scope) (patroni_failover_count) > min by (scope) (min_over_time(patroni_failover_count[10m]))
@@ -54,14 +54,14 @@ groups:
         expr: max by (scope) (patroni_failover_count) - min by (scope) (min_over_time(patroni_failover_count[1h])) > 3
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.scope }} fails over again and again"
+          summary: "{{ $labels.scope }} has failed over more than three times in an hour"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/FailoverFlapping.md'
       - alert: etcdQuorumLost
         expr: min by (scope) (time() - patroni_dcs_last_seen) > 60
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No agent of {{ $labels.scope }} gets an answer from etcd"
+          summary: "No agent of {{ $labels.scope }} can reach etcd"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/etcdQuorumLost.md'
       - alert: SyncStandbyMissing
         expr: max by (scope) (tamada_sync_members) < max by (scope) (tamada_sync_members_wanted)
@@ -75,28 +75,28 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nothing would fence {{ $labels.name }} if its agent failed"
+          summary: "Neither the guard nor a watchdog would fence {{ $labels.name }} if its agent failed"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/GuardMissing.md'
       - alert: StorageFailing
         expr: tamada_storage_takes_writes == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.name }} takes no writes"
+          summary: "The disk of {{ $labels.name }} is not accepting writes"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/StorageFailing.md'
       - alert: DiskFillsSoon
         expr: predict_linear(tamada_disk_free_bytes[1h], 86400) < 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.name }} will be full within a day"
+          summary: "The disk of {{ $labels.name }} is predicted to be full within a day"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/DiskFillsSoon.md'
       - alert: SlotRetainsWal
         expr: max by (scope, name) (tamada_slot_retained_bytes) > min by (scope, name) (tamada_disk_free_bytes) / 2
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A slot on {{ $labels.name }} holds much WAL back"
+          summary: "A replication slot on {{ $labels.name }} retains a large amount of WAL"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/SlotRetainsWal.md'
       - alert: PausedTooLong
         expr: max by (scope) (patroni_is_paused) == 1
@@ -110,7 +110,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The webhook {{ $labels.webhook }} takes no events"
+          summary: "The webhook {{ $labels.webhook }} is not accepting events"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WebhookFailing.md'
       - alert: WebhookDroppedEvents
         expr: sum by (scope, webhook) (increase(tamada_webhook_dropped_events_total[1h])) > 0
@@ -123,19 +123,19 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "HAProxy finds no primary"
+          summary: "HAProxy has no primary to route writes to"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/HAProxyBackendDown.md'
       - alert: HAProxyHighLatency
         expr: haproxy_backend_connect_time_average_seconds > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "HAProxy needs more than 100 ms to connect"
+          summary: "HAProxy takes more than 100 ms to connect to PostgreSQL"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/HAProxyHighLatency.md'
       - alert: PgBouncerPoolExhausted
         expr: pgbouncer_pools_client_waiting > 10 or pgbouncer_pools_client_waiting_connections > 10
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Clients wait for a connection to {{ $labels.database }}"
+          summary: "More than ten clients are waiting in PgBouncer for a connection to {{ $labels.database }}"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/PgBouncerPoolExhausted.md'

@@ -1,4 +1,4 @@
-# For compose/monitoring.yaml.
+# This configuration is used by compose/monitoring.yaml.
 global: {scrape_interval: 10s, evaluation_interval: 10s}
 rule_files: [alerts.yml]
 scrape_configs:
