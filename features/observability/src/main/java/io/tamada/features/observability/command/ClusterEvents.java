@@ -23,7 +23,7 @@ public final class ClusterEvents {
 
     public static EventLog read(DcsSettings settings) throws CommandException {
         return DcsOptions.query(settings, DcsOptions.scope(null, settings), ClusterEvents::read)
-                .orElseThrow(() -> CommandException.ofStore("etcd does not answer"));
+                .orElseThrow(() -> CommandException.ofStore("etcd is unreachable"));
     }
 
     private static Optional<EventLog> read(PatroniControlStore store) {

@@ -50,9 +50,9 @@ final class EventRows {
         for (LeaderTerm term : terms) {
             if (term.leader().value().equals(member)) {
                 found = true;
-                add(member, event(term, term.began(), "began to lead"));
+                add(member, event(term, term.began(), "became the leader"));
                 if (term.ended() != null) {
-                    add(member, event(term, term.ended(), "leads no more"));
+                    add(member, event(term, term.ended(), "stopped being the leader"));
                 }
             }
         }
@@ -114,23 +114,24 @@ final class EventRows {
                             + (event.has("reason") ? ": " + event.path("reason").asText() : "");
             case "leader" ->
                     (event.has("leader")
-                                    ? event.path("leader").asText() + " leads"
-                                    : "nobody leads")
+                                    ? event.path("leader").asText() + " is the leader"
+                                    : "there is no leader")
                             + (event.has("before")
-                                    ? ", before it " + event.path("before").asText()
+                                    ? "; the previous leader was " + event.path("before").asText()
                                     : "");
             case "failure" ->
-                    "could not be done: "
+                    "a step failed: "
                             + event.path("step").asText()
                             + ": "
                             + event.path("reason").asText();
             case "agent" ->
                     "the agent has "
-                            + event.path("what").asText()
+                            + event.path("what").asText().replace("ended", "exited")
                             + ", version "
                             + event.path("version").asText();
             case "lost" ->
-                    event.path("lines").asText() + " events did not reach the disk and are missing";
+                    event.path("lines").asText()
+                            + " entries are missing because they could not be written to disk";
             default -> event.path("what").asText();
         };
     }

@@ -33,35 +33,46 @@ import picocli.CommandLine.Parameters;
 /// Implements `tamada events`, which shows what the members have decided, done and observed.
 @Command(
         name = "events",
-        description = "Show what the members have decided, done and seen, by time.",
-        footer = {"", "Example: tamada -c CONFIG.yml events node1 -n 20"})
+        description = {
+            "Show the members' journals, or the cluster's events.",
+            "A journal records the decisions, operations and problems of one member. The entries of all members are merged in chronological order."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada events db1 -n 20",
+            "  tamada events --cluster",
+            "  tamada events --follow -f json"
+        })
 public final class EventsCommand extends DcsCommand {
 
     @Parameters(
             arity = "0..*",
             paramLabel = "MEMBER",
-            description = "Whose events; default: all members'.")
+            description = "Members whose entries or events are shown. Default: all members.")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = {"-n", "--lines"},
             paramLabel = "N",
             defaultValue = "50",
-            description = "How many, the newest ones (default: ${DEFAULT-VALUE}).")
+            description = "Show only the newest N entries or events. Default: ${DEFAULT-VALUE}.")
     private int lines = 50;
 
     @Option(
             names = {"--file"},
-            description = "From the disk of this node, whether or not its agent runs.")
+            description =
+                    "Read this node's journal from its disk. This works while the agent is stopped.")
     private boolean fromFile;
 
     @Option(
             names = "--cluster",
             description =
-                    "What has happened to the cluster as a whole, as webhooks get it: an event a line, with -f json an object.")
+                    "Show the cluster's events, which webhooks also receive, instead of the journals. Each event is one line, or one JSON object with -f json.")
     private boolean ofCluster;
 
-    @Option(names = "--follow", description = "As --cluster, and go on as events come.")
+    @Option(
+            names = "--follow",
+            description = "Show the cluster's events, and keep printing new events until Ctrl-C.")
     private boolean follows;
 
     @Mixin private FormatOption output = new FormatOption();
@@ -71,7 +82,7 @@ public final class EventsCommand extends DcsCommand {
         if (lines < 1) {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    "--lines: found " + lines + ", expected a number from 1");
+                    "--lines: found " + lines + ", expected a number of at least 1");
         }
         if (ofCluster || follows) {
             showCluster(store.settings());
@@ -94,7 +105,7 @@ public final class EventsCommand extends DcsCommand {
         if (fromFile || !(output.format().isForPeople() || output.format() == OutputFormat.JSON)) {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    "--cluster, --follow: found --file or another format, expected lines or -f json");
+                    "--cluster, --follow: found --file or an unsupported format, expected the default format or -f json, without --file");
         }
         EventLog log = ClusterEvents.read(settings);
         List<ClusterEvent> wanted = log.events().stream().filter(this::isWanted).toList();
@@ -160,7 +171,7 @@ public final class EventsCommand extends DcsCommand {
                                 + " "
                                 + problem
                                 + (rows.addTerms(name, terms)
-                                        ? "; only the times when it was the leader are shown, which etcd has recorded"
+                                        ? "; showing only its terms as the leader, which are recorded in etcd"
                                         : "; etcd has no record of it as the leader either"));
             }
         }
@@ -170,14 +181,18 @@ public final class EventsCommand extends DcsCommand {
             DcsOptions store, EventRows rows, DcsOptions.CommandException failure)
             throws DcsOptions.CommandException {
         List<Member> members = MembersWithoutDcs.after(failure, store);
-        warn(failure.getMessage() + "; these are from the members that answer");
+        warn(failure.getMessage() + "; showing the journals of the members that respond");
         MemberApi api = new MemberApi(store.settings());
         for (Member member : members) {
             String name = member.name().value();
             String problem =
                     names.isEmpty() || names.contains(name) ? query(api, member, rows) : null;
             if (problem != null) {
-                warn(name + " " + problem + "; on its node: tamada events --file");
+                warn(
+                        name
+                                + " "
+                                + problem
+                                + "; to read its journal, run this on its node: tamada events --file");
             }
         }
     }
@@ -188,12 +203,12 @@ public final class EventsCommand extends DcsCommand {
         MemberApi.MemberApiResponse answer =
                 api.get(member, "/events?limit=" + Math.min(lines, Journal.SHOWN));
         if (answer.status() == 404) {
-            return "keeps no events: its agent is no Tamada, or an older one";
+            return "has no journal, because it runs Patroni or an older version of Tamada";
         }
         if (answer.isSuccess() && rows.add(member.name().value(), answer.text())) {
             return null;
         }
-        return "does not answer: "
-                + (answer.status() == 0 ? answer.text() : "status " + answer.status());
+        return "is not responding: "
+                + (answer.status() == 0 ? answer.text() : "HTTP status " + answer.status());
     }
 }

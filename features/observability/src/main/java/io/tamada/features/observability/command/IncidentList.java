@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 final class IncidentList {
 
     private static final int SHOWN = 12;
-    private static final Duration LATELY = Duration.ofDays(7);
+    private static final Duration MAX_AGE = Duration.ofDays(7);
 
     private final SortedSet<String> lines = new TreeSet<>();
     private final String since;
 
     IncidentList(Instant now) {
-        since = IsoTimestamp.utc(now.minus(LATELY));
+        since = IsoTimestamp.utc(now.minus(MAX_AGE));
     }
 
     /// @param journal the response of `GET /events`. Any other text is ignored.
@@ -43,10 +43,6 @@ final class IncidentList {
                 ? ""
                 : lines.stream()
                         .skip(Math.max(0, lines.size() - SHOWN))
-                        .collect(
-                                Collectors.joining(
-                                        "",
-                                        "\nWhat the members have noticed, the newest last:\n",
-                                        ""));
+                        .collect(Collectors.joining("", "\nRecent incidents, oldest first:\n", ""));
     }
 }

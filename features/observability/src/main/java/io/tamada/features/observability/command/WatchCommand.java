@@ -23,9 +23,12 @@ import picocli.CommandLine.Command;
 /// Implements `tamada watch`, which shows the dashboard's overview in a terminal.
 @Command(
         name = "watch",
-        description =
-                "Show the cluster and its events, redrawn in place until Ctrl-C. Without a terminal: a line for each change.",
-        footer = {"", "Example: tamada -c CONFIG.yml watch"})
+        description = {
+            "Show a live view of the cluster and its events.",
+            "The view is refreshed until you press Ctrl-C. If the output is not a terminal, one line is printed for each change."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada watch"})
 public final class WatchCommand extends DcsCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -51,7 +54,7 @@ public final class WatchCommand extends DcsCommand {
         MemberApi api = new MemberApi(settings, TIMEOUT);
         members(store).forEach(member -> members.put(member.name().value(), member));
         if (members.isEmpty()) {
-            throw new CommandException(1, "the cluster has no member that could be asked");
+            throw new CommandException(1, "the cluster has no running member to query");
         }
         List<String> before = List.of();
         do {
@@ -95,6 +98,6 @@ public final class WatchCommand extends DcsCommand {
                 return new WatchText(overview, events);
             }
         }
-        return new WatchText(JsonBody.empty().put("sentence", "No member answers."), events);
+        return new WatchText(JsonBody.empty().put("sentence", "No member is responding."), events);
     }
 }

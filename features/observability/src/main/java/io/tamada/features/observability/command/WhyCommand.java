@@ -28,16 +28,18 @@ import picocli.CommandLine.Parameters;
 /// and why no member can be promoted.
 @Command(
         name = "why",
-        description =
-                "Explain who leads and why, why the leader changed last, and what speaks against the"
-                        + " others.",
-        footer = {"", "Example: tamada -c CONFIG.yml why node2"})
+        description = {
+            "Explain the current leader and the last change of leader.",
+            "The output also shows whether each other member is eligible for promotion, and lists recent incidents."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada why", "  tamada why db2", "  tamada why --rules"})
 public final class WhyCommand extends DcsCommand {
 
     @Parameters(
             arity = "0..1",
             paramLabel = "MEMBER",
-            description = "The member that is asked about; default: the whole cluster.")
+            description = "Member to explain. Default: the whole cluster.")
     private @Nullable String name;
 
     @Option(
@@ -103,7 +105,11 @@ public final class WhyCommand extends DcsCommand {
                                 .anyMatch(term -> term.leader().value().equals(name));
         if (!known) {
             throw new DcsOptions.CommandException(
-                    1, name + " is not a member of " + why.scope() + " and has never led it");
+                    1,
+                    name
+                            + " is not a member of "
+                            + why.scope()
+                            + ", and no record shows it as a former leader");
         }
         IncidentList causes = new IncidentList(Instant.now());
         for (Member member : why.view().members()) {
@@ -142,9 +148,12 @@ public final class WhyCommand extends DcsCommand {
 
     private static String unreachableReason(MemberApi.MemberApiResponse answer) {
         return switch (answer.status()) {
-            case 0 -> "does not answer (" + answer.text() + ")";
-            case 404 -> "cannot tell: its agent is no Tamada, or an older one";
-            default -> "cannot tell now: its API answers " + answer.status();
+            case 0 -> "is not responding (" + answer.text() + ")";
+            case 404 ->
+                    "does not report its decisions, because it runs Patroni or an older version of Tamada";
+            default ->
+                    "cannot report its decision at the moment: its REST API returns HTTP status "
+                            + answer.status();
         };
     }
 }

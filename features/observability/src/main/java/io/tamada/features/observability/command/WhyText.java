@@ -12,6 +12,7 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.wal.TimelineHistory;
+import io.tamada.dcs.DeadLeaderRelease;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +38,11 @@ record WhyText(
     private static final Set<String> PROMOTING =
             Set.of(RuleId.RACE_WON_BY_RIGHT.code(), RuleId.REQUESTED_TAKES_OVER.code());
 
+    /// These causes of a transition are stored in place of a rule code.
+    private static final Set<String> NOT_RULES = Set.of(TermCauses.LEASE, DeadLeaderRelease.GUARD);
+
     private static final String RULES =
-            "To list the rules and their codes, run: tamada why --rules\n";
+            "To see what a rule code means and what to do, run: tamada explain CODE\n";
 
     WhyText(
             String scope,
@@ -69,12 +73,12 @@ record WhyText(
             others.remove(view.leader().name().value());
         }
         if (others.isEmpty()) {
-            text.append("\nNobody else may lead next: there is no other member.\n");
+            text.append("\nThere is no failover candidate, because there is no other member.\n");
             return;
         }
-        text.append("\nWho may lead next:\n");
+        text.append("\nEligibility for promotion:\n");
         for (String name : others) {
-            text.append("  ").append(name).append(": ").append(mayLead(name)).append('\n');
+            text.append("  ").append(name).append(": ").append(eligibility(name)).append('\n');
         }
     }
 
@@ -106,17 +110,18 @@ record WhyText(
     private void leader(StringBuilder text) {
         LeaderKey key = view.leader();
         if (key == null) {
-            text.append("Nobody leads ").append(scope).append(".\n");
+            text.append("The cluster ").append(scope).append(" has no leader.\n");
             return;
         }
         LeaderTerm term = currentTerm();
-        text.append(key.name()).append(" leads ").append(scope);
+        text.append(key.name()).append(" is the leader of ").append(scope);
         if (term == null) {
-            text.append("; it has left no record of how it came to (a Patroni leaves none).\n");
+            text.append(
+                    ".\n  There is no record of how it became the leader. Patroni agents do not record this.\n");
         } else {
             text.append(
-                    " since %s, on timeline %d.\n".formatted(term.began().at(), timeline(term)));
-            text.append("  It took the lead").append(cause(term.began())).append('\n');
+                    " (since %s, on timeline %d).\n".formatted(term.began().at(), timeline(term)));
+            text.append("  It acquired the leader lock").append(cause(term.began())).append('\n');
             promotedAgain(text, term);
         }
         now(text, key.name().value());
@@ -136,7 +141,7 @@ record WhyText(
             return;
         }
         JsonNode decision = answer.path("decision");
-        text.append("  Its present decision is ")
+        text.append("  Its current decision is ")
                 .append(decision.path("rule").asText())
                 .append(": ")
                 .append(decision.path("sentence").asText());
@@ -148,7 +153,7 @@ record WhyText(
         }
         text.append('\n');
         if (answer.has("store_failure")) {
-            text.append("  etcd does not answer it: ")
+            text.append("  It cannot reach etcd: ")
                     .append(answer.path("store_failure").asText())
                     .append('\n');
         }
@@ -163,25 +168,25 @@ record WhyText(
         if (before == null) {
             text.append(
                     terms.isEmpty()
-                            ? "\nNo change of leader is on record.\n"
-                            : "\nNobody has led before it, as far as is on record.\n");
+                            ? "\nNo change of leader is recorded.\n"
+                            : "\nNo previous leader is recorded.\n");
             return;
         }
         text.append(
-                "\nBefore, %s led from %s, on timeline %d%s\n"
+                "\nThe previous leader was %s (from %s, on timeline %d).\n  It acquired the leader lock%s\n"
                         .formatted(
                                 before.leader(),
                                 before.began().at(),
                                 before.timeline(),
-                                causeAfterComma(before.began())));
+                                cause(before.began())));
         text.append("  ").append(end(before)).append('\n');
     }
 
     private String end(LeaderTerm term) {
         LeaderTerm.Transition ended = term.ended();
         if (ended == null) {
-            return "It left no reason why that ended: its lease ran out, or was taken, while it could"
-                    + " not write to etcd.";
+            return "It did not record why its term ended: its lease expired or was revoked while it"
+                    + " could not write to etcd.";
         }
         LeaderTerm next =
                 terms.stream()
@@ -189,14 +194,14 @@ record WhyText(
                         .findFirst()
                         .orElse(null);
         return next != null && TimeArgument.isBefore(next.began().at(), ended.at())
-                ? "That had ended when %s took over at %s; %s noted it at %s, when it came back or looked again%s"
+                ? "Its term had already ended when %s took over at %s; %s noticed this at %s%s"
                         .formatted(
                                 next.leader(),
                                 next.began().at(),
                                 term.leader(),
                                 ended.at(),
-                                causeAfterComma(ended))
-                : "That ended at %s%s".formatted(ended.at(), cause(ended));
+                                cause(ended))
+                : "Its term ended at %s%s".formatted(ended.at(), cause(ended));
     }
 
     /// Describes the promotions in this term other than the initial one. Each of them interrupted
@@ -217,7 +222,7 @@ record WhyText(
                 continue;
             }
             text.append(
-                    "  It was promoted anew at %s (timeline %d to %d), after its server had ended: tamada events %s\n"
+                    "  It was promoted again at %s (timeline %d to %d), after its server had stopped. For details, run: tamada events %s\n"
                             .formatted(
                                     TimeArgument.shortened(at),
                                     entry.timeline().id(),
@@ -228,13 +233,8 @@ record WhyText(
 
     /// Returns the cause in a form that can be appended to a clause.
     private static String cause(LeaderTerm.Transition transition) {
-        String rule = transition.rule().equals(TermCauses.LEASE) ? "" : " by " + transition.rule();
+        String rule = NOT_RULES.contains(transition.rule()) ? "" : " by rule " + transition.rule();
         return rule + ": " + LeaderHistory.reason(transition);
-    }
-
-    /// As [#cause], for a clause that already contains commas.
-    private static String causeAfterComma(LeaderTerm.Transition transition) {
-        return (transition.rule().equals(TermCauses.LEASE) ? "" : ",") + cause(transition);
     }
 
     private void member(StringBuilder text, String name) {
@@ -244,9 +244,9 @@ record WhyText(
         } else if (view.hasLeft(name)) {
             text.append(name).append(" has left the cluster ").append(scope).append(".\n");
         } else {
-            text.append(name).append(" does not lead ").append(scope).append(".\n");
+            text.append(name).append(" is not the leader of ").append(scope).append(".\n");
             now(text, name);
-            text.append("  To lead: ").append(mayLead(name)).append('\n');
+            text.append("  Eligibility for promotion: ").append(eligibility(name)).append('\n');
         }
         LeaderTerm last = null;
         for (LeaderTerm term : terms) {
@@ -255,17 +255,17 @@ record WhyText(
         }
         if (last != null) {
             text.append(
-                    "\nIt led %sfrom %s, on timeline %d%s\n  %s\n"
+                    "\nIts %s term as the leader began at %s, on timeline %d.\n  It acquired the leader lock%s\n  %s\n"
                             .formatted(
-                                    leads ? "before, " : "",
+                                    leads ? "previous" : "last",
                                     last.began().at(),
                                     last.timeline(),
-                                    causeAfterComma(last.began()),
+                                    cause(last.began()),
                                     end(last)));
         }
     }
 
-    private String mayLead(String name) {
+    private String eligibility(String name) {
         JsonNode answer = responses.get(name);
         Member member = view.member(name);
         if (answer == null
@@ -273,23 +273,25 @@ record WhyText(
                 && PatroniMember.NOT_REPORTED.equals(unreachable.get(name))) {
             String against = PatroniMember.whyNot(view, member);
             return against == null
-                    ? "nothing in etcd speaks against it; its agent is a Patroni, which tells no more"
-                    : "may not, because: " + against;
+                    ? "eligible according to etcd; it runs Patroni, which reports no further details"
+                    : "not eligible: " + against;
         }
         if (answer == null) {
-            return "it " + unreachableReason(name) + "; who does not answer cannot be elected";
+            return "it "
+                    + unreachableReason(name)
+                    + "; a member that does not respond cannot be elected";
         }
         if (answer.has("why_not")) {
             String rule = answer.path("decision").path("rule").asText();
-            return "may not, because: "
+            return "not eligible: "
                     + answer.path("why_not").asText()
                     + (TermCauses.declinesLock(rule) ? " [" + rule + "]" : "");
         }
-        return "nothing speaks against it";
+        return "eligible";
     }
 
     private String unreachableReason(String name) {
         return unreachable.getOrDefault(
-                name, "is not among the members: its agent does not run, or has lost etcd");
+                name, "is not registered in etcd: its agent is stopped or cannot reach etcd");
     }
 }

@@ -43,7 +43,7 @@ final class ClusterChangeDetector {
     private static final Duration REASON_AWAITED = Duration.ofSeconds(2);
 
     /// This exceeds the size of a WAL segment, so that a segment switch is not reported as lag.
-    private static final long MIN_LAG_BYTES = 32L << 20;
+    static final long MIN_LAG_BYTES = 32L << 20;
 
     /// Reads the causes of changes from etcd. It is called only when something has changed.
     interface StoredCauseLookup {
@@ -162,7 +162,8 @@ final class ClusterChangeDetector {
         /// This member's own decision is given only if it is about the election.
         private ClusterEvent leaderLost() {
             ClusterEvent event =
-                    ClusterEvent.of(EventKind.LEADER_LOST, published.leader(), "nobody leads");
+                    ClusterEvent.of(
+                            EventKind.LEADER_LOST, published.leader(), "the cluster has no leader");
             RuleId rule = snapshot.decision().rule();
             var detector = new LeaderChangeDetector(view, LeaderChange.Evidence.none(0));
             List<String> candidates = detector.candidates();
@@ -183,7 +184,10 @@ final class ClusterChangeDetector {
                 boolean planned = end == null ? asked : TermCauses.isPlanned(end);
                 // A member's key is on the same lease as the leader key.
                 boolean ranOut = end == null && !asked && view.member(before) == null;
-                String reason = ranOut ? whyGone.apply(before) : before + " has left no reason";
+                String reason =
+                        ranOut
+                                ? whyGone.apply(before)
+                                : before + " did not record why it lost the leader lock";
                 if (end != null) {
                     reason =
                             end.message()
@@ -216,7 +220,10 @@ final class ClusterChangeDetector {
                     ClusterEvent.of(
                                     EventKind.LEADER_CHANGED,
                                     name,
-                                    name + (before.equals(name) ? " leads again" : " leads"))
+                                    name
+                                            + (before.equals(name)
+                                                    ? " is the leader again"
+                                                    : " is the leader"))
                             .withRule(rule));
         }
 
@@ -266,9 +273,9 @@ final class ClusterChangeDetector {
                         ClusterEvent.of(
                                         EventKind.REPLICA_REMOVED,
                                         name,
-                                        name + " no longer counts as a member")
+                                        name + " was removed from the list of members")
                                 .withReason(
-                                        "it has been away for %d minutes"
+                                        "it has been absent for %d minutes"
                                                 .formatted(REMOVED_AFTER.toMinutes())));
                 return null;
             }
@@ -287,7 +294,9 @@ final class ClusterChangeDetector {
                 return PublishedState.RecordedHealth.UNHEALTHY;
             }
             if (before == PublishedState.RecordedHealth.UNHEALTHY) {
-                events.add(ClusterEvent.of(EventKind.NODE_RECOVERED, name, name + " is back"));
+                events.add(
+                        ClusterEvent.of(
+                                EventKind.NODE_RECOVERED, name, name + " is healthy again"));
             }
             return lag(
                     name,

@@ -137,7 +137,7 @@ public final class EventRecorder {
             stale = true;
             if (!warned) {
                 LOG.info(
-                        "etcd does not give the events; a user of etcd needs the key SCOPE.tamada-events for them");
+                        "cannot read the cluster's events from etcd; if etcd uses authentication, its user needs access to the key SCOPE.tamada-events");
             }
             warned = true;
             return false;
@@ -160,8 +160,8 @@ public final class EventRecorder {
             ClusterChangeDetector changes,
             FailoverAnnouncer announcer,
             ObservedCycle now) {
-        boolean speaks = isPublisher(now.snapshot().view(), settings.get().name());
-        boolean delivers = speaks || announcer.replacesLeader();
+        boolean publishes = isPublisher(now.snapshot().view(), settings.get().name());
+        boolean delivers = publishes || announcer.replacesLeader();
         List<Webhook> hooks = delivers ? settings.get().tamada().webhooks() : List.of();
         deliveries.offer(hooks, log());
         EventLog next = deliveries.recordProgress(log().knowing(hooks));
@@ -170,7 +170,7 @@ public final class EventRecorder {
         for (PendingCommand command : waiting) {
             next = next.plus(List.of(command.event()), command.at());
         }
-        if (speaks) {
+        if (publishes) {
             // A log that was copied from another etcd contains a revision that is invalid here.
             PublishedState published =
                     next.told().withRevision(Math.min(next.told().revision(), revision));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderTerms {
 
     public static final String GUARD_FIRED =
-            "the guard ended the server: no agent renewed its deadline";
+            "the guard stopped PostgreSQL because the agent did not renew the write deadline";
 
     static final int KEPT = 50;
 

@@ -66,7 +66,7 @@ final class TermCauseTracker {
             return transition(stepDown, at);
         }
         String failure = storeFailure == null ? snapshot.storeFailure() : storeFailure;
-        String because = failure == null ? "" : "etcd did not answer: " + failure;
+        String because = failure == null ? "" : "etcd was unreachable: " + failure;
         if (leaseEnd != null && snapshot.at().isAtOrAfter(leaseEnd)) {
             return withoutRule(at, TermCauses.LEASE_EXPIRED, because);
         }

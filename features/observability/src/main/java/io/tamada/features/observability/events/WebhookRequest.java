@@ -53,7 +53,7 @@ final class WebhookRequest {
             proxy = WebhookProxy.select(url, environment);
             if (hasRefusedAddress(url, proxy)) {
                 return WebhookResult.unavailable(
-                        "its address is link-local or a metadata service's, and is refused");
+                        "the receiver's address is refused because it is link-local, multicast or that of a cloud metadata service");
             }
             return post(client(proxy), hook, event.id(), body(hook.format(), scope, event));
         } catch (IOException | GeneralSecurityException | RuntimeException failure) {

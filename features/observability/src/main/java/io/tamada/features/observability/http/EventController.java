@@ -92,7 +92,7 @@ final class EventController {
                                 ? Objects.requireNonNullElse(after, "")
                                 : lastEventId);
         if (streams.availablePermits() == 0) {
-            throw ProblemException.unavailable("too many streams are open");
+            throw ProblemException.unavailable("too many event streams are open");
         }
         EventStream stream = new EventStream(features, cursor, scheduler, streams);
         return response.header("cache-control", "no-store").body(stream.toBody());
@@ -106,7 +106,8 @@ final class EventController {
     private static EventCursor cursor(String text) {
         EventCursor cursor = EventCursor.parse(text);
         if (cursor == null) {
-            throw ProblemException.invalidRequest("after: expected the seq of an event, or 0");
+            throw ProblemException.invalidRequest(
+                    "after: expected the sequence number (seq) of an event, or 0");
         }
         return cursor;
     }

@@ -6,26 +6,26 @@ import java.util.Map;
 
 /// A problem that the journal records, with the message that `tamada why` shows for it.
 public enum IncidentCause {
-    AGENT_KILLED("its agent had been killed or had crashed, while the node lived on"),
-    NODE_DIED("the whole node had died: agent, guard and server were gone at this start"),
-    AGENT_STOOD_STILL("its agent stood still"),
-    NODE_STOOD_STILL("the whole node stood still"),
-    POSTMASTER_DIED("its postmaster has died"),
-    POSTMASTER_HANGS("its postmaster takes no new clients"),
+    AGENT_KILLED("its agent was killed or crashed while the node kept running"),
+    NODE_DIED("the node went down: the agent, the guard and PostgreSQL had all stopped"),
+    AGENT_STOOD_STILL("its agent was frozen"),
+    NODE_STOOD_STILL("the entire node was frozen"),
+    POSTMASTER_DIED("its postmaster crashed"),
+    POSTMASTER_HANGS("its postmaster is not accepting new connections"),
     LOGINS_FAIL("every new login to its server fails"),
     PROCESS_STOPPED("a process of its server is stopped by a signal"),
-    STORAGE("it has trouble with a disk"),
+    STORAGE("it has a storage problem"),
     OPERATION_FAILED("an operation has failed"),
-    WAL_GONE("WAL that it needs is gone"),
-    ETCD_SILENT("etcd does not answer it"),
-    CUT_OFF("it is cut off from etcd"),
-    ETCD_DOWN("etcd is down, or has lost its majority"),
-    ETCD_MEMBER_DOWN("a member of etcd cannot be reached"),
-    ETCD_ELECTION("etcd has elected its own leader anew"),
-    ETCD_SLOW("etcd answers it slowly"),
-    ETCD_WENT_BACK("etcd was emptied or restored"),
-    LEADER_GONE("the leader is gone"),
-    SWITCHOVER("it was asked to hand over");
+    WAL_GONE("WAL that it needs has been removed"),
+    ETCD_SILENT("it cannot reach etcd"),
+    CUT_OFF("a network partition separates it from etcd"),
+    ETCD_DOWN("etcd is down or has lost quorum"),
+    ETCD_MEMBER_DOWN("an etcd member is unreachable"),
+    ETCD_ELECTION("etcd has elected a new Raft leader"),
+    ETCD_SLOW("etcd is responding slowly"),
+    ETCD_WENT_BACK("etcd was emptied or restored from a snapshot"),
+    LEADER_GONE("the leader has failed"),
+    SWITCHOVER("it was asked to step down for a switchover");
 
     private final String message;
 

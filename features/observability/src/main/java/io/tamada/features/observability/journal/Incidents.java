@@ -76,7 +76,7 @@ public final class Incidents {
     public void readIn(Duration time) {
         slowReadings = time.compareTo(SLOW_READING) < 0 ? 0 : slowReadings + 1;
         if (slowReadings == SLOW_IN_A_ROW) {
-            note(IncidentCause.ETCD_SLOW, "a reading takes %d ms".formatted(time.toMillis()));
+            note(IncidentCause.ETCD_SLOW, "a read took %d ms".formatted(time.toMillis()));
         }
     }
 
@@ -85,7 +85,7 @@ public final class Incidents {
         if (lateness.compareTo(LATE) > 0) {
             note(
                     IncidentCause.NODE_STOOD_STILL,
-                    "even the guard was %d ms late".formatted(lateness.toMillis()));
+                    "the guard's timer fired %d ms late".formatted(lateness.toMillis()));
         }
     }
 
@@ -94,15 +94,17 @@ public final class Incidents {
         String url = leaderUrls.get(leader);
         String found =
                 switch (url == null ? null : members.get(List.of(url), TIMEOUT).getFirst()) {
-                    case null -> "it died, hung or was cut off";
+                    case null -> "it crashed, hung or lost its network connection";
                     case WebRequests.WebResult.Responded _ ->
-                            "its agent answers, and has not reached etcd in time";
+                            "its agent is responding, but did not reach etcd in time";
                     case WebRequests.WebResult.NoResponse(String reason) ->
                             reason.contains("refused")
-                                    ? "its machine answers, and no agent runs there"
-                                    : "it hangs, is off or is cut off (" + reason + ")";
+                                    ? "its node is reachable, but the agent is not running"
+                                    : "its node is frozen, powered off or unreachable ("
+                                            + reason
+                                            + ")";
                 };
-        String reason = "the lease of %s ran out; %s".formatted(leader, found);
+        String reason = "the lease of %s expired; %s".formatted(leader, found);
         note(IncidentCause.LEADER_GONE, reason);
         return reason;
     }
@@ -129,7 +131,7 @@ public final class Incidents {
         if (snapshot.lease() instanceof LeaderLease.Held) {
             stands(IncidentCause.ETCD_MEMBER_DOWN, probes.unreachableEtcdMembers().get());
             if (term != 0 && currentTerm > term) {
-                note(IncidentCause.ETCD_ELECTION, "it is in term " + currentTerm);
+                note(IncidentCause.ETCD_ELECTION, "the Raft term is " + currentTerm);
             }
         }
         term = currentTerm;
@@ -145,7 +147,9 @@ public final class Incidents {
         Thread.sleep(pulse);
         Duration late = due.until(clock.now());
         if (late.compareTo(LATE) > 0) {
-            note(IncidentCause.AGENT_STOOD_STILL, "for %d ms at least".formatted(late.toMillis()));
+            note(
+                    IncidentCause.AGENT_STOOD_STILL,
+                    "the pause lasted at least %d ms".formatted(late.toMillis()));
         }
     }
 
@@ -177,13 +181,13 @@ public final class Incidents {
                             ? JsonBody.parse(body)
                             : null;
             if (why != null && !why.has("store_failure")) {
-                note(IncidentCause.CUT_OFF, why.path("member").asText() + " reaches it");
+                note(IncidentCause.CUT_OFF, why.path("member").asText() + " can reach etcd");
                 return;
             }
             shared |= why != null;
         }
         if (shared) {
-            note(IncidentCause.ETCD_DOWN, "no member that could be asked reaches it");
+            note(IncidentCause.ETCD_DOWN, "none of the responding members can reach etcd");
         }
     }
 }

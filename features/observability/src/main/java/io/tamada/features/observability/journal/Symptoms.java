@@ -53,7 +53,7 @@ final class Symptoms {
                 && snapshot.view().revision() < before.view().revision()) {
             found.put(
                     IncidentCause.ETCD_WENT_BACK,
-                    "it was at revision %d and is at %d"
+                    "its revision went back from %d to %d"
                             .formatted(before.view().revision(), snapshot.view().revision()));
         }
         if (snapshot.decision().rule() == RuleId.SWITCHOVER_HANDS_OVER) {

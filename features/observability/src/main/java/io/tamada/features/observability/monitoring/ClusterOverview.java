@@ -76,7 +76,7 @@ public record ClusterOverview(
     /// @param guard the state of the member's guard, as its agent reports it.
     /// @param watchdog the state of the member's watchdog, as its agent reports it.
     /// @param doing the message of the rule that is in effect on the member.
-    /// @param candidate whether the member could take over now.
+    /// @param candidate whether the member is eligible for promotion.
     /// @param trouble why the member is unhealthy.
     /// @param waiting why the member is stopped or not streaming through no fault of its own.
     /// @param whyNot why the member is not eligible as the leader.

@@ -67,10 +67,12 @@ record EtcdHealth(int voters, List<String> unreachable) {
         String names =
                 unreachable.stream().map(displayName).sorted().collect(Collectors.joining(", "));
         if (voters == 0) {
-            return isDegraded() ? "Unreachable etcd endpoints: " + names + "." : "etcd answers.";
+            return isDegraded()
+                    ? "Unreachable etcd endpoints: " + names + "."
+                    : "etcd is reachable.";
         }
         int answering = voters - unreachable.size();
-        String count = "Voting etcd members that answer: %d of %d.".formatted(answering, voters);
+        String count = "Reachable voting etcd members: %d of %d.".formatted(answering, voters);
         if (!isDegraded()) {
             return count;
         }

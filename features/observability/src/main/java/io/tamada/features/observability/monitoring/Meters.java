@@ -47,22 +47,23 @@ public final class Meters {
                         "tamada.events.unrecorded",
                         events.dropped(),
                         dropped -> (double) dropped.unrecorded())
-                .description("Events that this agent dropped before it could write them to etcd.")
+                .description(
+                        "Number of events that this agent dropped before it could write them to etcd.")
                 .register(registry);
         gauge(
                 "tamada.ttl",
                 "seconds",
-                "The length of the leader's lease.",
+                "Duration of the leader's lease (the setting ttl), in seconds.",
                 snapshot -> (double) snapshot.timing().ttl().toSeconds());
         gauge(
                 "tamada.members",
                 null,
-                "Members that have a key in etcd.",
+                "Number of members that are registered in etcd.",
                 snapshot -> view(snapshot).members().size());
         gauge(
                 "tamada.failover.candidates",
                 null,
-                "Standbys that could take over now.",
+                "Number of standbys that are eligible for promotion.",
                 snapshot ->
                         (double)
                                 view(snapshot).members().stream()
@@ -74,12 +75,12 @@ public final class Meters {
         gauge(
                 "tamada.sync.members",
                 null,
-                "Standbys that the sync key lists.",
+                "Number of synchronous standbys that are recorded in etcd.",
                 Meters::synchronous);
         gauge(
                 "tamada.sync.members.wanted",
                 null,
-                "Standbys that a commit should wait for.",
+                "Configured number of synchronous standbys, or 0 if synchronous mode is off.",
                 snapshot ->
                         snapshot.config().synchronous().isOn()
                                 ? snapshot.config().synchronous().nodeCount()
@@ -131,13 +132,16 @@ public final class Meters {
 
     private Counter decisions(RuleId rule) {
         return counter(
-                "tamada.decisions", "How often a rule has taken effect.", "rule", rule.code());
+                "tamada.decisions",
+                "Number of times that each rule has taken effect on this member.",
+                "rule",
+                rule.code());
     }
 
     private Counter operations(ServerTask.TaskKind kind, boolean succeeded) {
         return counter(
                 "tamada.operations",
-                "Completed operations on PostgreSQL, such as starts, promotions and rewinds.",
+                "Number of completed operations on PostgreSQL, such as starts, promotions and rewinds, by result (succeeded or failed).",
                 "operation",
                 kind.name().toLowerCase(Locale.ROOT),
                 "result",
@@ -147,7 +151,7 @@ public final class Meters {
     private Counter deliveries(String webhook, boolean succeeded) {
         return counter(
                 "tamada.webhook.deliveries",
-                "Attempts to send an event.",
+                "Number of attempts by this agent to deliver an event to a webhook, by result (succeeded or failed).",
                 "webhook",
                 webhook,
                 "result",
@@ -169,9 +173,10 @@ public final class Meters {
                 FunctionCounter.builder(
                                 "tamada.events",
                                 events,
-                                keeper -> (double) keeper.log().count(kind))
+                                recorder -> (double) recorder.log().count(kind))
                         .tag("kind", kind.label())
-                        .description("Events of the cluster; the same on every member.")
+                        .description(
+                                "Number of cluster events of each kind. Every member reports the same value.")
                         .register(registry);
             }
         }
@@ -191,7 +196,8 @@ public final class Meters {
                                 events.dropped(),
                                 dropped -> (double) dropped.undelivered(hook.name(), reason))
                         .tags(tags)
-                        .description("Events that this agent dropped instead of delivering them.")
+                        .description(
+                                "Number of events that this agent dropped instead of delivering them to a webhook, by reason (refused, gone or overflow).")
                         .register(registry);
             }
         }

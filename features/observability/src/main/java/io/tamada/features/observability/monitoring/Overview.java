@@ -2,7 +2,6 @@ package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.decision.TermCauses;
@@ -17,9 +16,6 @@ import io.tamada.features.observability.monitoring.ClusterOverview.LeaderChangeP
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Assesses the health of each member, of etcd and of the whole cluster. The roles come from one
 /// revision of etcd, so there are never two leaders. The members' own responses only add their
@@ -113,7 +110,7 @@ final class Overview {
         String state = row.path("state").asText("gone");
         WebRequests.WebResult answer = member == null ? null : live.get(name);
         if (answer instanceof WebRequests.WebResult.NoResponse(String reason)) {
-            problem = "its agent does not answer (" + reason + ")";
+            problem = "its agent is not responding (" + reason + ")";
             state = "no answer";
         }
         JsonNode own =
@@ -189,7 +186,7 @@ final class Overview {
         }
         if (etcd == null) {
             return new HealthSummary(
-                    HealthGrade.INFO, "etcd answers; its members are being checked.");
+                    HealthGrade.INFO, "etcd is reachable. Its members are being checked.");
         }
         return new HealthSummary(
                 etcd.isDegraded() ? HealthGrade.WARNING : HealthGrade.GOOD,
@@ -208,9 +205,9 @@ final class Overview {
         if (snapshot.storeFailure() != null) {
             return new HealthSummary(
                     HealthGrade.CRITICAL,
-                    "etcd does not answer this agent, so this view may be old."
+                    "This agent cannot reach etcd, so this view may be out of date."
                             + (snapshot.failsafeActive()
-                                    ? " The leader goes on in failsafe mode."
+                                    ? " The leader keeps running in failsafe mode."
                                     : ""));
         }
         if (change != null) {
@@ -231,36 +228,42 @@ final class Overview {
         if (problem != null) {
             return new HealthSummary(
                     HealthGrade.CRITICAL,
-                    "%s holds the lease, but %s. %s".formatted(leader, problem, outlook()));
+                    "%s holds the leader lock, but %s. %s".formatted(leader, problem, outlook()));
         }
         if (isLeaderSuspect()) {
             return new HealthSummary(
                     HealthGrade.WARNING,
-                    "%s holds the lease, but may have failed. %s".formatted(leader, outlook()));
+                    "%s holds the leader lock, but may have failed. %s"
+                            .formatted(leader, outlook()));
         }
         if (snapshot.config().pause()) {
             return new HealthSummary(
                     HealthGrade.WARNING,
-                    leader + " leads; the cluster is paused, so nobody would take over.");
+                    leader
+                            + " is the leader. The cluster is paused, so there is no automatic failover.");
         }
         String ready = names(rows, MemberOverview::candidate);
-        String unwell = names(rows, row -> row.trouble() != null);
+        String unhealthy = names(rows, row -> row.trouble() != null);
         return new HealthSummary(
-                ready.isEmpty() || !unwell.isEmpty() ? HealthGrade.WARNING : HealthGrade.GOOD,
-                "%s leads; %s could take over.%s"
+                ready.isEmpty() || !unhealthy.isEmpty() ? HealthGrade.WARNING : HealthGrade.GOOD,
+                "%s is the leader. %s%s"
                         .formatted(
                                 leader,
-                                ready.isEmpty() ? "nobody" : ready,
-                                unwell.isEmpty() ? "" : " Unhealthy: " + unwell + "."));
+                                ready.isEmpty()
+                                        ? "There is no failover candidate."
+                                        : "Failover candidates: " + ready + ".",
+                                unhealthy.isEmpty() ? "" : " Unhealthy: " + unhealthy + "."));
     }
 
     private String withoutLeader() {
         if (snapshot.config().pause()) {
-            return "Nobody leads, and the cluster is paused.";
+            return "The cluster has no leader, and it is paused.";
         }
         return detector.candidates().isEmpty()
-                ? "Nobody leads, and no member is eligible yet (" + detector.obstacles() + ")."
-                : "Nobody leads.";
+                ? "The cluster has no leader, and no member is eligible yet ("
+                        + detector.obstacles()
+                        + ")."
+                : "The cluster has no leader.";
     }
 
     /// Describes the consequence if a leader that has a problem does not recover.

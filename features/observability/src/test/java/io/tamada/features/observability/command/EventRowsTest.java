@@ -33,7 +33,7 @@ class EventRowsTest {
                 .isEqualTo(
                         """
                         Time\tMember\tEvent\tRule\tWhat\tTL\tLeader
-                        2026-03-01T12:00:05.000Z\tb\tleader\t\tnobody leads, before it b\t\t
+                        2026-03-01T12:00:05.000Z\tb\tleader\t\tthere is no leader; the previous leader was b\t\t
                         2026-03-01T12:00:09.000Z\ta\tdecision\tL710\tleading: a reason\t3\ta
                         2026-03-01T12:00:10.000Z\tb\toperation\t\tpromote failed: no\t\t
                         """);

@@ -9,6 +9,7 @@ import io.tamada.command.PatroniMember;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.LeaderTerm;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -29,7 +30,7 @@ class WhyTextTest {
     private static final Member B = ClusterViews.member("b", MemberRole.PRIMARY);
     private static final Member C = ClusterViews.member("c", MemberRole.REPLICA);
     private static final LeaderTerm.Transition WON =
-            new LeaderTerm.Transition("T1", "E710", "nothing speaks against us", "a is gone");
+            new LeaderTerm.Transition("T1", "E710", "won the election", "a is gone");
 
     private static JsonNode json(String text) throws Exception {
         return new ObjectMapper().readTree(text);
@@ -40,7 +41,7 @@ class WhyTextTest {
     }
 
     @Test
-    void aDeadLeaderTheOneAfterItAndWhoMayBeNextAreExplained() throws Exception {
+    void theLeaderItsFailedPredecessorAndTheCandidatesAreExplained() throws Exception {
         String text =
                 new WhyText(
                                 "demo",
@@ -62,18 +63,18 @@ class WhyTextTest {
 
         assertThat(text)
                 .contains(
-                        "b leads demo since T1, on timeline 2.\n",
-                        "It took the lead by E710: nothing speaks against us (a is gone)\n",
-                        "Its present decision is L610: leading, since T2\n",
-                        "Before, a led from T1, on timeline 2, by E710",
-                        "It left no reason why that ended",
-                        "  a: it is not among the members",
-                        "  c: may not, because: tag nofailover\n",
-                        "tamada why --rules");
+                        "b is the leader of demo (since T1, on timeline 2).\n",
+                        "It acquired the leader lock by rule E710: won the election (a is gone)\n",
+                        "Its current decision is L610: leading, since T2\n",
+                        "The previous leader was a (from T1, on timeline 2).\n  It acquired the leader lock by rule E710",
+                        "It did not record why its term ended",
+                        "  a: it is not registered in etcd",
+                        "  c: not eligible: tag nofailover\n",
+                        "tamada explain CODE");
     }
 
     @Test
-    void whenNobodyLeadsEachMemberSaysWhatSpeaksAgainstIt() throws Exception {
+    void withoutALeaderTheEligibilityOfEachMemberIsShown() throws Exception {
         ClusterView view = ClusterViews.view(null, B, C);
         LeaderTerm ended =
                 term("b", 1).withEnded(new LeaderTerm.Transition("T3", "R540", "handing over", ""));
@@ -83,17 +84,20 @@ class WhyTextTest {
                         view,
                         List.of(ended),
                         Map.of("b", json("{\"decision\": {\"rule\": \"E730\"}}")),
-                        Map.of("c", "does not answer (refused)"));
+                        Map.of("c", "is not responding (refused)"));
 
         assertThat(why.of(null, ""))
                 .contains(
-                        "Nobody leads demo.",
-                        "That ended at T3 by R540: handing over\n",
-                        "  b: nothing speaks against it\n",
-                        "  c: it does not answer (refused); who does not answer cannot be elected");
+                        "The cluster demo has no leader.",
+                        "Its term ended at T3 by rule R540: handing over\n",
+                        "  b: eligible\n",
+                        "  c: it is not responding (refused); a member that does not respond cannot be elected");
         assertThat(why.of("c", ""))
-                .contains("c does not lead demo.", "To lead: it does not answer");
-        assertThat(why.of("b", "")).contains("It led from T1", "That ended at T3");
+                .contains(
+                        "c is not the leader of demo.",
+                        "Eligibility for promotion: it is not responding");
+        assertThat(why.of("b", ""))
+                .contains("Its last term as the leader began at T1", "Its term ended at T3");
     }
 
     private static LeaderTerm term(String leader, long epoch, String from, @Nullable String until) {
@@ -101,7 +105,7 @@ class WhyTextTest {
                 new MemberName(leader),
                 epoch,
                 2,
-                new LeaderTerm.Transition(from, "E710", "nothing speaks against us", ""),
+                new LeaderTerm.Transition(from, "E710", "won the election", ""),
                 until == null
                         ? null
                         : new LeaderTerm.Transition(until, "F820", "another member leads", ""));
@@ -113,14 +117,14 @@ class WhyTextTest {
 
     /// Patroni answers every unknown path with status 503, even if the member is healthy.
     @Test
-    void ofAPatroniTheStoreTellsWhetherItMayLead() {
-        assertThat(nextToB(C)).contains("  c: nothing in etcd speaks against it");
+    void theEligibilityOfAPatroniMemberIsDerivedFromEtcd() {
+        assertThat(nextToB(C)).contains("  c: eligible according to etcd");
         TreeMap<String, Object> tags = new TreeMap<>();
         tags.put("nofailover", true);
         Member tagged =
                 ClusterViews.member(
                         "c", MemberRole.REPLICA, "10.0.0.1:5432", null, new MemberTags(tags));
-        assertThat(nextToB(tagged)).contains("  c: may not, because: its tags say");
+        assertThat(nextToB(tagged)).contains("  c: not eligible: its tags");
     }
 
     private static String nextToB(Member patroni) {
@@ -138,13 +142,13 @@ class WhyTextTest {
                         term("b", 1, "2026-03-01T14:57:07Z", null));
         assertThat(text)
                 .contains(
-                        "That had ended when b took over at 2026-03-01T14:57:07Z; a noted it at"
-                                + " 2026-03-01T14:57:51Z, when it came back or looked again, by F820: ")
-                .doesNotContain("That ended at");
+                        "Its term had already ended when b took over at 2026-03-01T14:57:07Z; a noticed this at"
+                                + " 2026-03-01T14:57:51Z by rule F820: ")
+                .doesNotContain("Its term ended at");
     }
 
     @Test
-    void aPromotionWithinATermIsTold() {
+    void aPromotionWithinATermIsShown() {
         TimelineHistory history =
                 new TimelineHistory(
                         List.of(
@@ -157,8 +161,8 @@ class WhyTextTest {
                         term("a", 0, "2026-03-01T12:00:00Z", "2026-03-01T14:57:00Z"),
                         term("b", 1, "2026-03-01T14:57:07Z", null));
         assertThat(text)
-                .containsOnlyOnce("It was promoted anew")
-                .contains("promoted anew at 2026-03-01T14:59:25.123Z (timeline 3 to 4)");
+                .containsOnlyOnce("It was promoted again")
+                .contains("promoted again at 2026-03-01T14:59:25.123Z (timeline 3 to 4)");
     }
 
     @Test
@@ -173,21 +177,30 @@ class WhyTextTest {
 
         assertThat(why(ClusterViews.view("b", B), TermCauses.withoutUnrelated(stored)))
                 .contains(
-                        "on timeline 2: " + TermCauses.LOCK_ACQUIRED,
-                        "That ended at T2: " + TermCauses.LOCK_LOST)
+                        "It acquired the leader lock: " + TermCauses.LOCK_ACQUIRED,
+                        "Its term ended at T2: " + TermCauses.LOCK_LOST)
                 .doesNotContain("S150", "O320", "operation", "standby goes on");
     }
 
     @Test
+    void theGuardIsNotPresentedAsARuleCode() {
+        var fenced = new LeaderTerm.Transition("T2", "guard", "the guard stopped PostgreSQL", "");
+
+        assertThat(why(ClusterViews.view("b", B), term("a", 0).withEnded(fenced)))
+                .contains("Its term ended at T2: the guard stopped PostgreSQL\n");
+    }
+
+    @Test
     void theRulesCanBeListedWithoutTheManual() {
-        assertThat(WhyCommand.rules()).contains("\nE730   no leader", "\nD550   ");
+        assertThat(WhyCommand.rules())
+                .contains("\nE730   " + RuleId.RACE_NOT_OURS.message() + "\n", "\nD550   ");
     }
 
     @Test
     void aClusterOfOneHasNobodyElse() {
         assertThat(why(ClusterViews.view("b", B)))
                 .contains("there is no other member")
-                .doesNotContain("Who may lead next");
+                .doesNotContain("Eligibility for promotion");
     }
 
     private static TimelineHistory.Entry entry(int timeline, String at, String newLeader) {
@@ -205,9 +218,11 @@ class WhyTextTest {
         WhyText why =
                 new WhyText("demo", view, List.of(term("a", 0), term("b", 1)), Map.of(), Map.of());
 
-        assertThat(why.of(null, "")).contains("Before, a led", "  c: ").doesNotContain("  a: ");
+        assertThat(why.of(null, ""))
+                .contains("The previous leader was a", "  c: ")
+                .doesNotContain("  a: ");
         assertThat(why.of("a", ""))
                 .startsWith("a has left the cluster demo.")
-                .doesNotContain("To lead");
+                .doesNotContain("Eligibility for promotion");
     }
 }

@@ -124,7 +124,7 @@ class LeaderTermsTest {
     }
 
     @Test
-    void aTermWhoseServerTheGuardEndedWasOverThenAndForThatReason() {
+    void aTermEndsWhenTheGuardFencesTheServer() {
         LeaderTerms a = terms("a");
         store.epoch = 70;
         turn(a, "a", HELD, RuleId.LEADER_STEADY);

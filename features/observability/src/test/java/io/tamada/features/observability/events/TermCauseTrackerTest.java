@@ -76,7 +76,7 @@ class TermCauseTrackerTest {
         LeaderTerm.Transition end = endAfter(40);
 
         assertThat(end.rule()).isEqualTo(TermCauses.LEASE);
-        assertThat(end.because()).isEqualTo("etcd did not answer: timeout");
+        assertThat(end.because()).isEqualTo("etcd was unreachable: timeout");
     }
 
     @Test

@@ -175,12 +175,13 @@ class IncidentsTest {
         HttpServer api = api("{}");
         try {
             assertThat(cycle()).isEmpty();
-            assertThat(incidents.whyGone("a")).contains("its agent answers");
+            assertThat(incidents.whyGone("a")).contains("its agent is responding");
         } finally {
             api.stop(0);
         }
-        assertThat(incidents.whyGone("a")).contains("no agent runs there");
-        assertThat(incidents.whyGone("never seen")).contains("it died, hung or was cut off");
+        assertThat(incidents.whyGone("a")).contains("the agent is not running");
+        assertThat(incidents.whyGone("never seen"))
+                .contains("it crashed, hung or lost its network connection");
         assertThat(noted).hasSize(3).allMatch(line -> line.startsWith("leader_gone"));
     }
 

@@ -117,7 +117,7 @@ class IncidentsWatchTest {
                 .singleElement()
                 .asString()
                 .startsWith("etcd_election")
-                .endsWith("term 5");
+                .endsWith("term is 5");
     }
 
     @Test
@@ -137,6 +137,6 @@ class IncidentsWatchTest {
         clockStep = Duration.ofMillis(3002);
         assertThat(poll())
                 .isNotEmpty()
-                .allMatch(line -> line.matches("agent_stood_still.* 3000 ms .*"));
+                .allMatch(line -> line.matches("agent_stood_still.* at least 3000 ms"));
     }
 }

@@ -49,6 +49,6 @@ class EtcdHealthTest {
     @Test
     void fourOfFiveVotersTolerateAnotherFailure() {
         assertThat(new EtcdHealth(5, List.of("e")).message(name -> name))
-                .isEqualTo("Voting etcd members that answer: 4 of 5. Unreachable: e.");
+                .isEqualTo("Reachable voting etcd members: 4 of 5. Unreachable: e.");
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.failover.LeaderChange.Evidence;
@@ -17,16 +16,14 @@ import io.tamada.features.api.ClusterScene;
 import io.tamada.features.observability.events.EventLog;
 import io.tamada.platform.http.WebRequests.WebResult;
 import io.tamada.rest.api.ApiJson;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /// What the dashboard says at each step of a change of leader.
 class OverviewTest {
@@ -92,7 +89,7 @@ class OverviewTest {
 
     @BeforeEach
     void aHealthyCluster() {
-        expect("good", "a leads; b, c could take over.");
+        expect("good", "a is the leader. Failover candidates: b, c.");
     }
 
     @Test
@@ -101,7 +98,7 @@ class OverviewTest {
         live.remove("a");
         expect(
                 "warning",
-                "a holds the lease, but may have failed. If it does not recover, a failover follows and b or c takes over.");
+                "a holds the leader lock, but may have failed. If it does not recover, a failover follows and b or c takes over.");
 
         live.put("a", NO_ANSWER);
         leaseRemains(2);
@@ -119,7 +116,7 @@ class OverviewTest {
         expect("warning", "Failover in progress: b is the new leader, and c is connecting to it.");
 
         scene.pass(30);
-        expect("warning", "b leads; nobody could take over. Unhealthy: c.", "c");
+        expect("warning", "b is the leader. There is no failover candidate. Unhealthy: c.", "c");
     }
 
     @Test
@@ -127,7 +124,7 @@ class OverviewTest {
         scene.elect("b");
         scene.change("b", ClusterScene::primary);
         scene.change("a", _ -> ClusterScene.standby("a").withState(MemberState.STARTING));
-        expect("warning", "b leads; c could take over. Unhealthy: a.", "a");
+        expect("warning", "b is the leader. Failover candidates: c. Unhealthy: a.", "a");
     }
 
     @Test
@@ -136,7 +133,7 @@ class OverviewTest {
         leaseRemains(25);
         expect(
                 "critical",
-                "a holds the lease, but its agent does not answer (timeout). If it does not recover, a failover follows and b or c takes over.",
+                "a holds the leader lock, but its agent is not responding (timeout). If it does not recover, a failover follows and b or c takes over.",
                 "a");
 
         leaseRemains(18);
@@ -163,7 +160,7 @@ class OverviewTest {
 
         scene.change("a", _ -> ClusterScene.standby("a"));
         scene.change("b", _ -> ClusterScene.standby("b"));
-        expect("good", "c leads; a, b could take over.");
+        expect("good", "c is the leader. Failover candidates: a, b.");
     }
 
     @Test
@@ -186,7 +183,11 @@ class OverviewTest {
         assertThat(namesWith("candidate")).containsExactly("b", "c");
 
         scene.pass(1);
-        expect("warning", "a leads; nobody could take over. Unhealthy: b, c.", "b", "c");
+        expect(
+                "warning",
+                "a is the leader. There is no failover candidate. Unhealthy: b, c.",
+                "b",
+                "c");
     }
 
     @Test
@@ -209,7 +210,7 @@ class OverviewTest {
     @Test
     void aScheduledSwitchoverIsNotInProgress() {
         scene.view = scene.view.withFailover(new FailoverRequest("a", "c", "later", 5000L, 11));
-        expect("good", "a leads; b, c could take over.");
+        expect("good", "a is the leader. Failover candidates: b, c.");
     }
 
     @Test
@@ -218,17 +219,17 @@ class OverviewTest {
         scene.disconnect("b", "c");
         expect(
                 "critical",
-                "a holds the lease, but its server is starting. If it does not recover, a failover follows and b or c takes over.",
+                "a holds the leader lock, but its server is starting. If it does not recover, a failover follows and b or c takes over.",
                 "a");
         scene.change("a", member -> member.withState(MemberState.RUNNING));
-        expect("good", "a leads; b, c could take over.");
+        expect("good", "a is the leader. Failover candidates: b, c.");
         assertThat(namesWith("waiting")).containsExactly("b", "c");
     }
 
     @Test
     void aStandbyThatDoesNotStreamFromAHealthyLeaderIsUnhealthy() {
         scene.disconnect("c");
-        expect("warning", "a leads; b could take over. Unhealthy: c.", "c");
+        expect("warning", "a is the leader. Failover candidates: b. Unhealthy: c.", "c");
     }
 
     @Test
@@ -239,13 +240,13 @@ class OverviewTest {
 
         var running = scene.view;
         scene.view = running.withConfig(ClusterConfig.DEFAULTS.withPause(true));
-        expect("critical", "Nobody leads, and the cluster is paused.");
+        expect("critical", "The cluster has no leader, and it is paused.");
 
         scene.view = running;
         scene.change("c", (Member member) -> member.withState(MemberState.CRASHED));
         expect(
                 "critical",
-                "Nobody leads, and no member is eligible yet (b: it is too far behind; c: its server is crashed).",
+                "The cluster has no leader, and no member is eligible yet (b: it is too far behind; c: its server is crashed).",
                 "c");
     }
 
@@ -254,7 +255,7 @@ class OverviewTest {
         etcd = new EtcdHealth(3, List.of("0f"));
         expect(
                 "warning",
-                "a leads; b, c could take over. Voting etcd members that answer: 2 of 3. Unreachable: c. etcd cannot tolerate another failure.");
+                "a is the leader. Failover candidates: b, c. Reachable voting etcd members: 2 of 3. Unreachable: c. etcd cannot tolerate another failure.");
         assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("warning");
         etcd = null;
         assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("info");
