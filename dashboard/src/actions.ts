@@ -1,4 +1,4 @@
-// What an operator can do: when it is possible, what it costs, and the same as a command.
+// Defines the actions of an operator, each with its preconditions, its impact and the equivalent command.
 import { type ClusterEvent, type Config, type Member, type Overview, onMember, type Request } from "./api";
 
 export type Condition = [holds: boolean, ifMet: string, ifNotMet: string];
@@ -9,7 +9,7 @@ export interface Action {
   interruption: string;
   command: string[];
   request: Request;
-  /** What has to be typed first, where data are thrown away. */
+  /** The text that the operator must type to confirm an action that deletes data. */
   confirmation?: string;
 }
 
@@ -20,7 +20,7 @@ export function shellLine(words: string[]): string {
 }
 
 export function whyNot(member: Member): string {
-  return member.trouble ?? member.why_not ?? "its tags forbid it";
+  return member.trouble ?? member.why_not ?? "its tags forbid a promotion";
 }
 
 export function total(event: ClusterEvent): number {
@@ -29,13 +29,13 @@ export function total(event: ClusterEvent): number {
 
 const etcdAnswers = (cluster: Overview): Condition => [
   !cluster.tamada.store_failure,
-  "etcd answers.",
-  "etcd does not answer.",
+  "etcd is reachable.",
+  "etcd is unreachable.",
 ];
 const answers = (member: Member): Condition => [
   member.role !== "absent" && member.state !== "no answer",
-  `The agent of ${member.name} answers.`,
-  `The agent of ${member.name} does not answer.`,
+  `The agent of ${member.name} is responding.`,
+  `The agent of ${member.name} is not responding.`,
 ];
 const leaderIsStable = (cluster: Overview): Condition => [
   !cluster.leader_change,
@@ -48,11 +48,11 @@ const anotherLeads = (cluster: Overview, member: Member): Condition => [
   "No other member is a healthy leader.",
 ];
 
-/** What happens to clients when the primary is stopped as planned. */
+/** Describes what happens to clients when the primary is stopped as planned. */
 function primarySessions(cluster: Overview): string {
   return cluster.poolers
-    ? "Clients of the poolers stay connected, and their new transactions wait. Direct sessions on the leader end."
-    : "Sessions on the leader end.";
+    ? "Clients of the poolers stay connected, and their new transactions wait. Direct connections to the primary are closed."
+    : "Connections to the primary are closed.";
 }
 
 function switchover(cluster: Overview, member: Member, events: ClusterEvent[]): Action {
@@ -64,9 +64,13 @@ function switchover(cluster: Overview, member: Member, events: ClusterEvent[]): 
       etcdAnswers(cluster),
       leaderIsStable(cluster),
       anotherLeads(cluster, member),
-      [member.candidate, `${member.name} could take over.`, `${member.name} could not take over: ${whyNot(member)}.`],
+      [
+        member.candidate,
+        `${member.name} is eligible for promotion.`,
+        `${member.name} is not eligible for promotion: ${whyNot(member)}.`,
+      ],
     ],
-    interruption: `${primarySessions(cluster)} Writes pause while the leader stops, and ${last ? `for ${total(last)} ms after that, as last time` : "until the promotion is done"}.`,
+    interruption: `${primarySessions(cluster)} Writes pause until the new primary is promoted.${last ? ` In the last switchover, this took ${total(last)} ms after the old primary had stopped.` : ""}`,
     command: ["switchover", "--leader", leader, "--candidate", member.name, "--force"],
     request: { method: "POST", path: "/switchover", body: { leader, candidate: member.name } },
   };
@@ -79,18 +83,18 @@ function restart(cluster: Overview, member: Member): Action {
     interruption:
       member.name === cluster.leader
         ? `${primarySessions(cluster)} Writes pause until PostgreSQL is running again.`
-        : `Its sessions end.${member.role === "replica" ? " Writes go on." : " Commits may wait for another standby."}`,
-    command: ["restart", cluster.scope, member.name, "--force"],
+        : `Connections to ${member.name} are closed.${member.role === "replica" ? " Writes are not affected." : " Commits may wait for another standby."}`,
+    command: ["restart", "--member", member.name, "--force"],
     request: onMember(member.name, "/restart"),
   };
 }
 
-function reload(cluster: Overview, member: Member): Action {
+function reload(_cluster: Overview, member: Member): Action {
   return {
     verb: "Reload",
     conditions: [answers(member)],
-    interruption: "None. Agent and server read their files again.",
-    command: ["reload", cluster.scope, member.name, "--force"],
+    interruption: "None. The agent and PostgreSQL reload their configuration files.",
+    command: ["reload", "--member", member.name, "--force"],
     request: onMember(member.name, "/reload"),
   };
 }
@@ -99,8 +103,8 @@ function reinit(cluster: Overview, member: Member): Action {
   return {
     verb: "Reinitialize",
     conditions: [answers(member), leaderIsStable(cluster), anotherLeads(cluster, member)],
-    interruption: `All data on ${member.name} is deleted and copied again. Until the copy is complete, ${member.name} serves no reads and cannot take over.`,
-    command: ["reinit", cluster.scope, member.name, "--force"],
+    interruption: `All data on ${member.name} is deleted and copied again. Until the copy is complete, ${member.name} serves no reads and cannot be promoted.`,
+    command: ["reinit", "--member", member.name, "--force"],
     request: onMember(member.name, "/reinitialize"),
     confirmation: cluster.scope,
   };
@@ -115,7 +119,7 @@ export function pause(cluster: Overview, minutes: number, reason: string): Actio
   return {
     verb: "Pause",
     conditions: [etcdAnswers(cluster)],
-    interruption: "None. Until the pause ends, nobody takes over from a primary that fails.",
+    interruption: "None. Automatic failover is disabled until the pause ends.",
     command: ["pause", "--for", `${minutes}min`, ...(reason ? ["--reason", reason] : [])],
     request: patchOf({ pause: true, tamada: { pause_until: until, pause_reason: reason || null } }),
   };
@@ -146,7 +150,7 @@ export function configure(cluster: Overview, patch: Config, settings: string[], 
       [isValid, "The text is a JSON object.", "The text is not a JSON object."],
       [settings.length > 0, "At least one setting has changed.", "No setting has changed."],
     ],
-    interruption: "None. A parameter that needs a restart waits for one, and is marked on each member.",
+    interruption: "None. If a parameter requires a restart, each member shows a pending restart until you restart it.",
     command: ["edit-config", "--force", ...settings.flatMap((setting) => ["-s", setting])],
     request: patchOf(patch),
   };

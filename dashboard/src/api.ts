@@ -24,7 +24,7 @@ export interface Answer {
   text: string;
 }
 
-/** Kept in this tab's memory, and nowhere else. */
+/** The credentials are kept only in this tab's memory. */
 export interface Login {
   user: string;
   password: string;
@@ -42,7 +42,7 @@ export function onMember(member: string, path: string): Request {
 
 export async function send(login: Login, { method, path, body }: Request): Promise<Answer> {
   const headers = new Headers({
-    "Tamada-Operator": `${encodeURIComponent(login.user) || "somebody"} on the dashboard`,
+    "Tamada-Operator": `${encodeURIComponent(login.user) || "an anonymous user"} on the dashboard`,
   });
   if (login.user) {
     const bytes = new TextEncoder().encode(`${login.user}:${login.password}`);
@@ -52,15 +52,18 @@ export async function send(login: Login, { method, path, body }: Request): Promi
     const response = await fetch(path, { method, headers, body: JSON.stringify(body) });
     return { ok: response.ok, text: await response.text() };
   } catch {
-    return { ok: false, text: "The agent has not answered. The command may have been carried out all the same." };
+    return {
+      ok: false,
+      text: "The agent did not respond. The command may still have been executed, so check the cluster's state before you retry.",
+    };
   }
 }
 
-const PATIENCE_MS = 2000;
+const TIMEOUT_MS = 2000;
 
 /**
- * The last good answer to a path, asked for again after `everyMs` and whenever `version` changes. It polls because a
- * browser keeps six connections to a host, which streams would use up with six tabs.
+ * Returns the last successful response for a path, and requests it again after `everyMs` and whenever `version` changes.
+ * It polls because a browser allows only six connections to a host, which the streams of six tabs would use up.
  */
 export function useDocument<T>(path: string, everyMs: number, version = 0): { value?: T; error?: string } {
   const [state, setState] = useState<{ value?: T; error?: string }>({});
@@ -70,11 +73,13 @@ export function useDocument<T>(path: string, everyMs: number, version = 0): { va
     async function ask() {
       let news: typeof state;
       try {
-        const response = await fetch(path, { cache: "no-store", signal: AbortSignal.timeout(PATIENCE_MS) });
+        const response = await fetch(path, { cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MS) });
         const body = await response.json();
-        news = response.ok ? { value: body } : { error: `This agent cannot tell: ${body.error}.` };
+        news = response.ok
+          ? { value: body }
+          : { error: `This agent cannot report the cluster's state: ${body.error}.` };
       } catch {
-        news = { error: "The agent that serves this page does not answer. Every other member serves it, too." };
+        news = { error: "The agent that serves this page is not responding. Open the dashboard on another member." };
       }
       if (wanted) {
         setState(({ value }) => ({ value, ...news }));

@@ -1,4 +1,4 @@
-// The page.
+// Lays out the page and opens its dialogs.
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { MEMBER_ACTIONS, resume } from "./actions";
@@ -12,15 +12,15 @@ import { type MemberChoice, Members } from "./members";
 import { Card, Dialog, duration, Mark, Time } from "./parts";
 import { Poolers } from "./poolers";
 
-const OFTEN_MS = 500;
-const SELDOM_MS = 30_000;
+const FAST_POLL_MS = 500;
+const SLOW_POLL_MS = 30_000;
 
 type Choice =
   | { what: "Log in" | "Pause" | "Resume" | "Edit configuration"; member?: undefined }
   | { what: MemberChoice; member: string };
 
 function App() {
-  const { value: cluster, error } = useDocument<Overview>("/ui/overview", OFTEN_MS);
+  const { value: cluster, error } = useDocument<Overview>("/ui/overview", FAST_POLL_MS);
   const title = cluster ? `${error || cluster.health !== "good" ? "⚠ " : ""}${cluster.scope} · Tamada` : "Tamada";
   useEffect(() => {
     document.title = title;
@@ -30,14 +30,14 @@ function App() {
   ) : (
     <main>
       <h1>Tamada</h1>
-      <p role="status">{error ?? "Asking…"}</p>
+      <p role="status">{error ?? "Loading…"}</p>
     </main>
   );
 }
 
 function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
-  const events = useDocument<ClusterEvent[]>("/events?after=0", SELDOM_MS, cluster.last_event).value ?? [];
-  const config = useDocument<Config>("/config", SELDOM_MS, cluster.last_event).value ?? {};
+  const events = useDocument<ClusterEvent[]>("/events?after=0", SLOW_POLL_MS, cluster.last_event).value ?? [];
+  const config = useDocument<Config>("/config", SLOW_POLL_MS, cluster.last_event).value ?? {};
   const [login, setLogin] = useState<Login>();
   const [choice, setChoice] = useState<Choice>();
   const close = () => setChoice(undefined);
@@ -70,7 +70,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
         return member ? (
           <ActionForm action={MEMBER_ACTIONS[what](cluster, member, events)} login={login} />
         ) : (
-          <p>It is no member any more.</p>
+          <p>{name} is no longer a member of the cluster.</p>
         );
     }
   }
@@ -106,7 +106,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
           </div>
           <div>
             <Chart title="WAL per second" trend={cluster.trend} column={1} />
-            <Chart title="Largest lag" trend={cluster.trend} column={2} />
+            <Chart title="Largest replication lag" trend={cluster.trend} column={2} />
             <Card title="Configuration">
               <Settings config={config} />
               <button type="button" onClick={() => setChoice({ what: "Edit configuration" })}>
@@ -157,7 +157,7 @@ function State({ cluster, error }: { cluster: Overview; error?: string }) {
             ·{" "}
           </>
         )}
-        revision {cluster.revision}, as {member} read it at{" "}
+        etcd revision {cluster.revision}, read by {member} at{" "}
         <Time at={new Date(Date.parse(cluster.time) - cluster.age_ms).toISOString()} />
       </p>
     </div>

@@ -1,4 +1,4 @@
-// The dynamic configuration: shown, compared and edited.
+// Shows and edits the dynamic configuration.
 import { useState } from "preact/hooks";
 import { configure } from "./actions";
 import type { Config, Json, Login, Overview } from "./api";
@@ -8,7 +8,7 @@ function isObject(value: Json | undefined): value is Config {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Each value as JSON, by its path. */
+/** Returns each setting as its path and its JSON value. */
 function settings(config: Config, above = ""): [string, string][] {
   return Object.entries(config).flatMap(([key, value]): [string, string][] =>
     isObject(value) && Object.keys(value).length > 0
@@ -17,7 +17,7 @@ function settings(config: Config, above = ""): [string, string][] {
   );
 }
 
-/** A JSON merge patch, so that what others change meanwhile stays. */
+/** Returns a JSON merge patch, so that concurrent changes to other settings are kept. */
 function difference(before: Config, after: Config): Config {
   const patch: Config = {};
   for (const key of Object.keys({ ...before, ...after })) {

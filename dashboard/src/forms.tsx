@@ -1,4 +1,4 @@
-// The forms inside dialogs.
+// Contains the forms of the dialogs.
 import { type ComponentChildren, createContext } from "preact";
 import { useContext, useRef, useState } from "preact/hooks";
 import { type Action, type Condition, pause, shellLine } from "./actions";
@@ -32,7 +32,7 @@ export function ActionForm({
       setAnswer(await send(login, action.request));
     }
   }
-  if (answer === "waiting") return <p role="status">Under way…</p>;
+  if (answer === "waiting") return <p role="status">In progress…</p>;
   if (answer?.ok)
     return (
       <p role="status">
@@ -43,7 +43,7 @@ export function ActionForm({
     <>
       <form onSubmit={submit}>
         {children}
-        <h3>Conditions</h3>
+        <h3>Preconditions</h3>
         <ul>
           {conditions.map(([holds, ifMet, ifNotMet]) => (
             <li key={ifMet}>
@@ -51,12 +51,12 @@ export function ActionForm({
             </li>
           ))}
         </ul>
-        <h3>Interruption</h3>
+        <h3>Expected interruption</h3>
         <p>{action.interruption}</p>
         <Command line={shellLine(action.command)} />
         {action.confirmation && (
           <label>
-            Type the cluster's name, {action.confirmation}
+            Type the cluster's name ({action.confirmation}) to confirm
             <input value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
           </label>
         )}
@@ -90,7 +90,7 @@ function Command({ line }: { line: string }) {
     <div class="row command">
       <code ref={code}>{line}</code>
       <button type="button" onClick={copy}>
-        Copy as command
+        Copy command
       </button>
     </div>
   );
@@ -102,7 +102,7 @@ export function PauseForm({ cluster, login }: { cluster: Overview; login?: Login
   return (
     <ActionForm action={pause(cluster, minutes, reason.trim())} login={login}>
       <label>
-        Ends by itself after
+        Resume automatically after
         <select value={minutes} onChange={(event) => setMinutes(Number(event.currentTarget.value))}>
           {[15, 60, 240, 1440].map((one) => (
             <option key={one} value={one}>
@@ -134,7 +134,7 @@ export function LoginForm({ needsPassword, onLogin }: { needsPassword: boolean; 
       {needsPassword ? (
         <>
           <p>
-            User and password are those of <code>restapi.authentication</code>.
+            Enter the user name and password from <code>restapi.authentication</code>.
           </p>
           <label>
             User
@@ -146,7 +146,7 @@ export function LoginForm({ needsPassword, onLogin }: { needsPassword: boolean; 
           </label>
         </>
       ) : (
-        <p>This API has no password. It goes by your address or your certificate.</p>
+        <p>This REST API requires no password. Access may be restricted by IP address or client certificate.</p>
       )}
       {refusal && (
         <p role="alert">

@@ -1,11 +1,11 @@
-// What has happened: the last change of leader, the events, the last minutes as charts.
+// Shows the last changes of leader, the events, and charts of the last 15 minutes.
 import { useState } from "preact/hooks";
 import { total } from "./actions";
 import type { ClusterEvent, Overview } from "./api";
 import { bytes, Card, duration, Mark, Time } from "./parts";
 
 const SHOWN_AT_FIRST = 10;
-const PHASES: Record<string, string> = { detect: "detect (ttl)", open: "first write" };
+const PHASES: Record<string, string> = { detect: "detect (ttl)", race: "election", open: "first write" };
 
 export function LastChange({ events, kind }: { events: ClusterEvent[]; kind: "failover" | "switchover" }) {
   const event = events.findLast((one) => one.kind === kind);
@@ -81,7 +81,7 @@ export function Chart({ title, trend, column }: { title: string; trend: Overview
       <p>
         <strong>{bytes(trend.at(-1)?.[column] ?? 0)}</strong>{" "}
         <span class="quiet">
-          peak {bytes(peak)} in {duration(span * 1000)}
+          peak {bytes(peak)} in the last {duration(span * 1000)}
         </span>
       </p>
       <svg viewBox="0 0 100 30" preserveAspectRatio="none" aria-hidden="true">

@@ -1,4 +1,4 @@
-// Logs and queries of one member. They may quote data, so only operators get them.
+// Shows the logs and queries of one member. They may contain data, so they require a login.
 import { useEffect, useState } from "preact/hooks";
 import { type Answer, type Inspection, type Login, onMember, send } from "./api";
 import { duration } from "./parts";
@@ -9,7 +9,7 @@ export function Inspect({ member, login }: { member: string; login: Login }) {
     send(login, onMember(member, "/ui/inspect")).then(setAnswer);
   };
   useEffect(ask, [member, login]);
-  if (!answer?.ok) return <p role="status">{answer?.text ?? "Asking…"}</p>;
+  if (!answer?.ok) return <p role="status">{answer?.text ?? "Loading…"}</p>;
   const found: Inspection = JSON.parse(answer.text);
   return (
     <>
@@ -19,18 +19,18 @@ export function Inspect({ member, login }: { member: string; login: Login }) {
       {found.error && <p role="alert">{found.error}</p>}
       <Lines
         title="Longest transactions"
-        none="None is open."
+        none="No transaction is open."
         lines={found.longest?.map(
           (one) => `${duration(one.ms)}, ${one.state}, pid ${one.pid}, ${one.user}@${one.database}: ${one.query}`,
         )}
       />
       <Lines
-        title="Heaviest queries"
-        none="They need the extension pg_stat_statements in the agent's database."
+        title="Most time-consuming queries"
+        none="This list requires the extension pg_stat_statements in the database that the agent connects to."
         lines={found.heaviest?.map((one) => `${duration(one.ms)} in ${one.calls} calls: ${one.query}`)}
       />
-      <Lines title="Log of the server" none="It is empty." lines={found.server_log} />
-      <Lines title="Log of the agent" none="It is empty." lines={found.agent_log} />
+      <Lines title="PostgreSQL log" none="The log is empty." lines={found.server_log} />
+      <Lines title="Agent log" none="The log is empty." lines={found.agent_log} />
     </>
   );
 }

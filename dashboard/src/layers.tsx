@@ -1,4 +1,4 @@
-// What stands around the servers: proxies above them, etcd below, guards beside.
+// Shows the state of the proxies, of etcd and of fencing.
 import type { Health, Overview } from "./api";
 import { Card, duration, Mark } from "./parts";
 
@@ -7,10 +7,13 @@ const PROXY_LATE_MS = 10_000;
 function Route({ address, age_ms, haproxy }: Overview["proxies"][number]) {
   const [health, text]: [Health, string] =
     age_ms >= PROXY_LATE_MS
-      ? ["warning", `has not checked for ${duration(age_ms)}`]
+      ? ["warning", `has sent no health check for ${duration(age_ms)}`]
       : haproxy?.routes === false
-        ? ["critical", "has no primary to send writes to"]
-        : ["good", haproxy ? `sends writes to the primary; sessions: ${haproxy.sessions}` : "checks for the primary"];
+        ? ["critical", "has no primary to route writes to"]
+        : [
+            "good",
+            haproxy ? `routes writes to the primary; sessions: ${haproxy.sessions}` : "is sending health checks",
+          ];
   return (
     <li>
       <Mark health={health} /> {haproxy ? `HAProxy on ${haproxy.node}` : address} {text}
@@ -29,7 +32,9 @@ export function Layers({ cluster }: { cluster: Overview }) {
           ))}
         </ul>
         <p class="quiet">
-          {cluster.proxies.length > 0 ? "Proxies that ask this agent." : "No proxy has asked this agent for a minute."}
+          {cluster.proxies.length > 0
+            ? "These proxies send health checks to this agent."
+            : "No proxy has checked this agent in the last minute."}
         </p>
       </Card>
       <Card title="etcd">
@@ -39,7 +44,7 @@ export function Layers({ cluster }: { cluster: Overview }) {
         <p class="quiet">
           {(cluster.membership?.nodes.map((node) => `${node.name} ${node.etcd}`) ?? cluster.etcd).join(" · ")}
         </p>
-        <p class="quiet">The leader lease lasts {cluster.ttl} s.</p>
+        <p class="quiet">The leader's lease (ttl) is {cluster.ttl} s.</p>
       </Card>
       <Card title="Fencing">
         <ul>

@@ -1,4 +1,4 @@
-// The members as a tree of who streams from whom.
+// Shows the members as a tree of the replication topology.
 import { type MEMBER_ACTIONS, whyNot } from "./actions";
 import type { Member, Overview } from "./api";
 import { bytes, Mark } from "./parts";
@@ -10,7 +10,7 @@ interface Props {
   onChoice: (what: MemberChoice, member: string) => void;
 }
 
-/** One flat list, so that a row keeps its focus when roles change. */
+/** The list is flat, so that a row keeps its focus when roles change. */
 function inOrder(cluster: Overview): Map<Member, number> {
   const depths = new Map<Member, number>();
   function visit(member: Member, depth: number) {
@@ -30,7 +30,7 @@ export function Members({ cluster, onChoice }: Props) {
         <li key={member.name} aria-label={member.name} style={{ "--depth": Math.max(0, depth - 1) }}>
           {depth > 0 && (
             <div class={member.trouble ? "edge broken" : member.waiting ? "edge waiting" : "edge"}>
-              {member.trouble ? "no stream" : member.waiting ? "waiting" : `lag ${bytes(member.lag_bytes ?? 0)}`}
+              {member.trouble ? "not streaming" : member.waiting ? "waiting" : `lag ${bytes(member.lag_bytes ?? 0)}`}
               <small>from {member.upstream}</small>
             </div>
           )}
@@ -44,9 +44,9 @@ export function Members({ cluster, onChoice }: Props) {
 function Eligibility({ cluster, member }: { cluster: Overview; member: Member }) {
   const waiting = member.waiting && `${member.waiting.replace(/^it/, "It")}.`;
   if (member.name === cluster.leader) return <p>{member.trouble ? `Problem: ${member.trouble}.` : waiting}</p>;
-  if (member.candidate) return <p>{waiting} It could take over now.</p>;
-  // A member that restarts for a switchover is not eligible for a moment, which is no fault.
-  return <p>{waiting && member.state !== "running" ? waiting : `It could not take over: ${whyNot(member)}.`}</p>;
+  if (member.candidate) return <p>{waiting} Eligible for promotion.</p>;
+  // A member that restarts for a switchover is briefly not eligible, which is not a problem.
+  return <p>{waiting && member.state !== "running" ? waiting : `Not eligible for promotion: ${whyNot(member)}.`}</p>;
 }
 
 function Row({ cluster, member, onChoice }: Props & { member: Member }) {

@@ -1,4 +1,4 @@
-// Small pieces that every part of the page uses.
+// Contains the small components and formatters that all parts of the page share.
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import type { Health } from "./api";
@@ -28,7 +28,7 @@ export function Time({ at }: { at: string }) {
   );
 }
 
-/** A shape as well as a colour. */
+/** The mark shows health by its shape as well as by its color. */
 export function Mark({ health }: { health: Health }) {
   return <span class={`mark ${health}`} role="img" aria-label={health} />;
 }

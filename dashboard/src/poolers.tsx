@@ -1,12 +1,12 @@
-// The poolers of all members: those for writers beside those for readers.
+// Shows the read-write and the read-only poolers of all members in two columns.
 import type { Health, Pooler } from "./api";
 import { Card, Mark } from "./parts";
 
 function describe({ state, target, trouble, clients, waiting }: Pooler): [Health, string] {
-  if (state === "unknown") return ["critical", "does not answer"];
+  if (state === "unknown") return ["critical", "is not responding"];
   if (state === "off") return ["warning", "is off"];
-  if (state === "failing") return ["critical", `fails: ${trouble}`];
-  if (state === "paused") return ["warning", `is paused; waiting: ${waiting}`];
+  if (state === "failing") return ["critical", `is failing: ${trouble}`];
+  if (state === "paused") return ["warning", `is paused; waiting clients: ${waiting}`];
   return [waiting ? "warning" : "good", `→ ${target}; clients: ${clients}${waiting ? `, waiting: ${waiting}` : ""}`];
 }
 

@@ -1,5 +1,6 @@
-// Uses the page of a running demo as a person would: npm run browse [-- MINUTES]
-// Screenshots go to target/. With MINUTES, ten tabs stay open for so long in the end, and memory is measured.
+// Starts a demo cluster and uses its dashboard as an operator would: npm run browse [-- MINUTES]
+// With MINUTES, the test ends by keeping ten tabs open for that time and measuring memory use.
+// Screenshots go to target/. DashboardTest can copy those in target/manual/ to the manual.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,6 +10,7 @@ import axe from "axe-core";
 import { chromium, type Page } from "playwright-core";
 
 const HOSTILE = "<img src=x onerror=alert(1)>";
+const HEALTHY = /node. is the leader\. Failover candidates: node., node.\.$/;
 const run = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: "utf8" }).trim();
 
 const browser = await chromium.launch({
@@ -26,7 +28,7 @@ demo.stdout.on("data", (text) => {
   printed += text;
 });
 
-async function said(pattern: RegExp): Promise<string> {
+async function awaitOutput(pattern: RegExp): Promise<string> {
   while (!pattern.test(printed)) {
     assert.equal(demo.exitCode, null, printed);
     await Promise.race([once(demo.stdout, "data"), ended]);
@@ -49,6 +51,26 @@ async function look(page: Page, name: string) {
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
 }
 
+/** Saves the top of the page, wherever the window is scrolled to. */
+async function captureForManual(page: Page, name: string) {
+  const clip = { x: 0, y: 0, width: 1280, height: 800 };
+  await page.screenshot({ path: `target/manual/${name}.png`, fullPage: true, clip });
+}
+
+/** The cards are filled by background polls, so each of them is awaited. */
+async function awaitHealthyCluster(page: Page) {
+  await see(page, HEALTHY);
+  await see(page, /HAProxy on .* routes writes to the primary/);
+  for (const [card, count] of [
+    ["Members", 3],
+    ["Pooling", 6],
+    ["etcd", 1],
+  ] as const) {
+    const marks = page.getByRole("region", { name: card, exact: true }).getByRole("img", { name: "good" });
+    await marks.nth(count - 1).waitFor();
+  }
+}
+
 async function confirm(page: Page, verb: string, answer: string) {
   await page.getByRole("dialog").getByRole("button", { name: verb, exact: true }).click();
   await page.getByRole("dialog").getByText(answer).waitFor();
@@ -58,8 +80,8 @@ async function confirm(page: Page, verb: string, answer: string) {
 
 /** @returns the new leader, which is not the node that serves the page. */
 async function switchOver(page: Page): Promise<string> {
-  await see(page, /leads; node., node. could take over/);
-  const next = (await page.getByText("node1 leads;").count()) ? "node2" : "node1";
+  await see(page, HEALTHY);
+  const next = (await page.getByText("node1 is the leader. Failover candidates").count()) ? "node2" : "node1";
   await page.getByRole("button", { name: `Make leader: ${next}` }).press("Enter");
   assert.ok(await page.getByRole("button", { name: "Switch over" }).isDisabled(), "a viewer may switch over");
   await see(page, "You are not logged in.");
@@ -72,8 +94,8 @@ async function switchOver(page: Page): Promise<string> {
   await confirm(page, "Switch over", "Successfully switched over");
   await announced;
   assert.match(await page.locator(".events time").first().innerText(), /\d{4}/, "an event has no date");
-  await see(page, /^switchover .* by somebody on the dashboard/);
-  await see(page, /leads; node., node. could take over/);
+  await see(page, /^switchover .* by an anonymous user on the dashboard/);
+  await see(page, HEALTHY);
   return next;
 }
 
@@ -100,14 +122,14 @@ async function operate(page: Page, standby: string) {
   await see(page, /Paused until .*new kernel/);
   await press(page, "Resume");
   await confirm(page, "Resume", "Done.");
-  await see(page, "could take over.");
+  await see(page, "Failover candidates:");
   await press(page, `Reinitialize: ${standby}`);
   await page.getByLabel("Type the cluster's name").fill("demo");
   await confirm(page, "Reinitialize", "reinitialize started");
 }
 
 async function killLeader(page: Page, leader: string) {
-  run("sh", `${await said(/files +(.*): node1/)}/kill`, leader);
+  run("sh", `${await awaitOutput(/files +(.*): node1/)}/kill`, leader);
   const killed = performance.now();
   await page.waitForFunction(
     (name) => document.querySelector(`li[aria-label=${name}]`)?.textContent?.includes("no answer"),
@@ -117,13 +139,13 @@ async function killLeader(page: Page, leader: string) {
   console.log(`the row of a killed node changed after ${ms} ms`);
   assert.ok(ms < 2000);
   await see(page, /Failover in progress: .* node. or node. takes over/);
-  await page.screenshot({ path: "target/failover.png", fullPage: true });
-  await see(page, `${leader} read-write does not answer`);
+  await captureForManual(page, "dashboard-failover");
+  await see(page, `${leader} read-write is not responding`);
   await page.getByRole("region", { name: "Last failover" }).getByText("promote").waitFor();
 }
 
 async function lookAtHostileName(page: Page) {
-  const etcd = `--endpoints=${await said(/etcd +(\S+), keys/)}`;
+  const etcd = `--endpoints=${await awaitOutput(/etcd +(\S+), keys/)}`;
   const key = `/service/demo/members/${HOSTILE}`;
   run("etcdctl", etcd, "put", key, '{"state": "stopped", "role": "replica"}');
   await row(page, HOSTILE).getByText(HOSTILE).waitFor();
@@ -147,8 +169,8 @@ async function keepTenTabsOpen(page: Page, minutes: number) {
 }
 
 try {
-  const address = await said(/^Dashboard: (\S+)\n/);
-  await said(/Ready after/);
+  const address = await awaitOutput(/^Dashboard: (\S+)\n/);
+  await awaitOutput(/Ready after/);
   const wrong: string[] = [];
   context.on(
     "request",
@@ -158,14 +180,16 @@ try {
   context.on("console", (line) => line.text().includes("Content Security Policy") && wrong.push(line.text()));
   const page = await context.newPage();
   await page.goto(address);
-  await see(page, /HAProxy on .* sends writes to the primary/);
+  await awaitHealthyCluster(page);
+  await captureForManual(page, "dashboard");
+
   const leader = await switchOver(page);
   await see(page, `node3 read-write → ${leader};`);
   await killLeader(page, leader);
   await look(page, "light");
   await page.emulateMedia({ colorScheme: "dark" });
   await look(page, "dark");
-  await see(page, `${leader} is back`);
+  await see(page, `${leader} is healthy again`);
   await operate(page, leader);
 
   await page.reload();

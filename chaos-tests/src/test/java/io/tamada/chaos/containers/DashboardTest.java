@@ -4,23 +4,50 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Launched;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The dashboard of a demo in Chromium; `dashboard/test/browser.ts` has the story.
+/// Uses the dashboard of a demo cluster in Chromium. The steps are in `dashboard/test/browser.ts`.
+/// To renew the screenshots of the manual, run:
+///
+///     ./tamada test --shipped DashboardTest -Dtamada.screenshots.write=true
 @Shipped
 class DashboardTest {
 
+    private static final List<String> SCREENSHOTS =
+            List.of("dashboard.png", "dashboard-failover.png");
+
     @Test
-    void anOperatorSeesAndSteersTheDemo() {
+    void anOperatorMonitorsAndControlsTheDemo() throws IOException {
+        Path dashboard = AgentProgram.launcher().resolveSibling("dashboard");
+        Path captured = dashboard.resolve("target/manual");
+        for (String name : SCREENSHOTS) {
+            Files.deleteIfExists(captured.resolve(name));
+        }
+
         String reported =
                 Launched.run(
                         Launched.As.CALLER,
-                        AgentProgram.launcher().resolveSibling("dashboard"),
+                        dashboard,
                         Duration.ofMinutes(8),
                         List.of("sh", "-c", "./build --verify && npm run --silent browse"));
         System.out.print(reported);
+
         assertThat(reported).contains("the dashboard works");
+        SCREENSHOTS.forEach(name -> assertThat(captured.resolve(name)).isNotEmptyFile());
+        if (Boolean.getBoolean("tamada.screenshots.write")) {
+            Path images = Files.createDirectories(dashboard.resolveSibling("docs/images"));
+            for (String name : SCREENSHOTS) {
+                Files.copy(
+                        captured.resolve(name),
+                        images.resolve(name),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
     }
 }
