@@ -5,15 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.PatroniControlStore;
-import io.tamada.dcs.kv.Bytes;
-import io.tamada.dcs.kv.EtcdKv;
-import io.tamada.dcs.kv.KeyRange;
-import io.tamada.dcs.kv.KvResult;
-import io.tamada.dcs.kv.Txn;
 import io.tamada.features.api.AgentFixtures;
 import io.tamada.features.api.ClusterScene;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +18,7 @@ class HistoryPublisherTest {
     private final ClusterScene scene = new ClusterScene();
     private final AgentSettings settings =
             AgentFixtures.settings(AgentFixtures.SETTINGS, Path.of("/nonexistent"));
-    private final StoredEvents etcd = new StoredEvents();
+    private final EventLogEtcd etcd = new EventLogEtcd();
     private final List<EventLog> versionsRead = new ArrayList<>();
     private final EventRecorder events =
             new EventRecorder(
@@ -80,45 +74,5 @@ class HistoryPublisherTest {
         assertThat(events.log().events())
                 .extracting(ClusterEvent::message)
                 .containsExactly("a backup has started (by ann)");
-    }
-
-    /// An etcd that contains only the event log.
-    private static final class StoredEvents implements EtcdKv {
-
-        private String json = "";
-        private long revision;
-        private boolean writable;
-
-        void store(String next) {
-            json = next;
-            revision++;
-        }
-
-        @Override
-        public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
-            KeyValue key = new KeyValue(Bytes.utf8("events"), Bytes.utf8(json), 1, revision, 0);
-            return new KvResult.Answered<>(
-                    new RangeResult(new Header(1, 1, revision, 1), List.of(key)));
-        }
-
-        @Override
-        public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
-            if (!writable) {
-                return new KvResult.NotApplied<>(KvResult.NotAppliedCause.REJECTED, "read-only");
-            }
-            store(((Txn.Op.Put) txn.then().getFirst()).value().text());
-            return new KvResult.Answered<>(
-                    new TxnResult(new Header(1, 1, revision, 1), true, List.of()));
-        }
-
-        @Override
-        public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
-            throw new UnsupportedOperationException();
-        }
     }
 }
