@@ -12,14 +12,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Runs a cluster on this machine until Ctrl-C. Exit code 0; 1 when something failed or, with
-/// `--for`, when the cluster was not whole at the end; 2 on usage.
+/// Runs a cluster on this machine until Ctrl-C is pressed. The exit code is 0 on success and 2 for
+/// a usage error. It is 1 if something failed or, with `--for`, if the cluster was not healthy at
+/// the end.
 @Command(
         name = "demo",
-        description =
-                "Runs a highly available PostgreSQL on this machine, to look at and to break.",
+        description = {"Run a demonstration cluster on this machine.", "The demo starts etcd, HAProxy, the nodes and a client that writes continuously, so" + " that you can kill the leader and watch the failover. Ctrl-C stops it."},
         mixinStandardHelpOptions = true,
-        footer = {"", "Example: tamada demo --nodes 3 --for 60s"})
+        footerHeading = "%nExamples:%n", footer = {"  tamada demo", "  tamada demo --nodes 3 --for 60s --kill-every 20s", "  tamada demo --resize 5"})
 final class DemoCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
@@ -27,33 +27,33 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             defaultValue = "3",
-            description = "How many nodes, 1 to 7 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes, from 1 to 7. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(
             names = "--resize",
             paramLabel = "N",
-            description = "Give the demo that runs already so many nodes, and return.")
+            description = "Change the number of nodes of a running demo to N, and exit.")
     private @Nullable Integer resize;
 
-    @Option(names = "--keep", description = "Leave the files where they are at the end.")
+    @Option(names = "--keep", description = "Keep the files of the demo when it stops. Default: remove them.")
     private boolean keep;
 
-    @Option(names = "--pooling", description = "Run PgBouncer on every node, and write through it.")
+    @Option(names = "--pooling", description = "Run PgBouncer on every node, and write through it. Default: off.")
     private boolean pooling;
 
     @Option(
             names = "--for",
             paramLabel = "TIME",
             converter = TimeOption.class,
-            description = "Run so long (60s, 5m), then exit 0 only if the cluster is whole.")
+            description = "Stop after this time, such as 60s or 5m. The exit code is 0 only" + " if the cluster is then healthy. Default: run until Ctrl-C.")
     private @Nullable Duration runFor;
 
     @Option(
             names = "--kill-every",
             paramLabel = "TIME",
             converter = TimeOption.class,
-            description = "Kill the leader's node again and again.")
+            description = "Kill the leader's node repeatedly, at this interval. Default: never.")
     private @Nullable Duration killEvery;
 
     @Option(
@@ -61,19 +61,19 @@ final class DemoCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = TimeOption.class,
-            description = "Start killed nodes again after this time (default: ${DEFAULT-VALUE}).")
+            description = "Restart a killed node after this time. Default: ${DEFAULT-VALUE}.")
     private Duration reviveAfter = Duration.ofSeconds(10);
 
     @Option(
             names = "--bin-dir",
             paramLabel = "PATH",
-            description = "PostgreSQL's programs (default: the newest server installed).")
+            description = "Directory of the PostgreSQL binaries. Default: the newest" + " installed version.")
     private @Nullable Path postgresBin;
 
     @Option(
             names = "--agent-command",
             hidden = true,
-            description = "Run this with the YAML file instead of `tamada agent`.")
+            description = "Command that runs each agent, with the YAML file as its last" + " argument. Default: tamada agent.")
     private @Nullable String agentCommand;
 
     @Override

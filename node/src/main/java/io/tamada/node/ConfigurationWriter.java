@@ -110,7 +110,7 @@ final class ConfigurationWriter {
         Set<HostPort> members = new HashSet<>(hosts(status.clientUrls()));
         boolean others = !members.isEmpty() && !members.equals(named);
         if (elsewhere) {
-            LOG.info("this node is reached at {} now, no longer at {}", address.host(), written);
+            LOG.info("the address of this node has changed to {} from {}", address.host(), written);
         }
         if (elsewhere || others) {
             AgentSettings _ = write(address, status.clientUrls());

@@ -38,10 +38,8 @@ final class ContainerName {
             String name = usable(told);
             if (name == null) {
                 LOG.warn(
-                        "the container has {}; the others know this node by the container's id, which"
-                                + " changes when it is made anew: give it a name of letters, digits and"
-                                + " hyphens, or set NODE_HOST",
-                        told == null ? "no name" : "the name " + told + ", which no URL may have");
+                        "the container has {}, so other nodes address it by the container" + " ID, which changes when the container is recreated; give it a name" + " of letters, digits and hyphens, or set NODE_HOST",
+                        told == null ? "no name" : "the name " + told + ", which is not valid in a URL");
                 // The default host name is a prefix of the container ID, which changes when the
                 // container is recreated.
                 String host = Files.readString(Path.of("/etc/hostname")).strip();

@@ -43,7 +43,7 @@ final class EtcdMaintenanceLoop implements AutoCloseable {
             try {
                 done = isOurs() ? upkeep.step() : null;
             } catch (RuntimeException bug) {
-                LOG.error("looking after etcd's space has failed, which is a bug; going on", bug);
+                LOG.error("reclaiming space in etcd failed because of a bug; it will be retried", bug);
             }
             try {
                 Thread.sleep(done == null ? INTERVAL : CONTINUE_DELAY);

@@ -15,7 +15,7 @@ import java.util.Map;
 record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdEndpoints.EtcdTlsFiles tls)
         implements ConfigurationWriter.ConfigurationTarget {
 
-    private static final String HEAD = "# Written by the node, whenever etcd has other members.\n";
+    private static final String HEAD = "# The agent rewrites this file whenever the etcd members change." + " Do not edit it.\n";
 
     @Override
     public AgentSettings write(String host, List<HostPort> etcd) throws IOException {

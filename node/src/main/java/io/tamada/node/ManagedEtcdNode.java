@@ -295,7 +295,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             mark.check(membershipStatus.latest(), snapshot());
             return pause;
         } catch (RuntimeException bug) {
-            LOG.error("a turn of the membership loop has failed, which is a bug; going on", bug);
+            LOG.error("a cycle of the membership loop failed because of a bug; the loop" + " continues", bug);
             return DELAY_AFTER_BUG;
         }
     }
@@ -356,7 +356,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             voteHandover.await();
         }
         if (!etcd.stopWithTimeout(ETCD_STOP_TIMEOUT)) {
-            LOG.warn("etcd has not ended in time");
+            LOG.warn("etcd did not stop in time");
         }
         return hasLeft || !forGood;
     }
@@ -379,7 +379,7 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             waker.wake();
             Thread.sleep(LEAVING_CYCLE_INTERVAL);
         }
-        LOG.warn("the others have not let this node go in time; they will, its record says so");
+        LOG.warn("the other nodes did not remove this node in time; its request to" + " leave is recorded, so they will remove it later");
         return false;
     }
 

@@ -88,7 +88,7 @@ public final class OperatorRequest {
         try {
             DurableFiles.replace(file, (answer.done() ? DONE : REFUSED) + answer.message() + "\n");
         } catch (IOException failure) {
-            LOG.warn("cannot answer in {}: {}", file, FileFailure.text(failure));
+            LOG.warn("cannot write the response to {}: {}", file, FileFailure.text(failure));
         }
     }
 

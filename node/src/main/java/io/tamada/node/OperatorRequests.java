@@ -50,11 +50,11 @@ final class OperatorRequests {
                             snapshot.view(), name, snapshot.config().synchronous().isOn());
         }
         if (against != null) {
-            LOG.warn("asked to leave the cluster for good, and stays: {}", against);
+            LOG.warn("refused the request to leave the cluster permanently: {}", against);
             leave.respond(new OperatorRequest.OperatorResponse(false, against));
             return;
         }
-        LOG.info("asked to leave the cluster for good");
+        LOG.info("received a request to leave the cluster permanently");
         leaving = true;
         PosixKill.SignalResult _ =
                 PosixKill.signal(ProcessHandle.current().pid(), PosixKill.SIGTERM);
@@ -66,7 +66,7 @@ final class OperatorRequests {
                         hasLeft,
                         hasLeft
                                 ? "it has left its cluster"
-                                : "the others have not let it go in time"));
+                                : "the other nodes did not remove it in time"));
         // The requesting command runs in this container, which stops when this process exits. The
         // command needs time to read the response first.
         Thread.sleep(RESPONSE_PICKUP_TIMEOUT);
@@ -79,7 +79,7 @@ final class OperatorRequests {
                         ? recoverEtcd.isForced()
                         : null;
         if (forced != null) {
-            LOG.warn("asked to go on with this node's etcd member alone");
+            LOG.warn("received a request to recover etcd with this node as its only member");
             OperatorRequest.OperatorResponse answer = majorityLost.standAlone(forced);
             LOG.warn("{}", answer.message());
             recoverEtcd.respond(answer);

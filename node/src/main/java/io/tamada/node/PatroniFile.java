@@ -13,8 +13,8 @@ final class PatroniFile {
 
     private static final String HEAD =
             """
-            # Written by `tamada node` from environment variables, at every start and when the node moves.
-            # What is changed here is lost; PATRONI_* variables lie over it.
+            # Written by `tamada node` from environment variables, at startup and when addresses change.
+            # Changes to this file are lost. PATRONI_* environment variables override it.
             """;
 
     /// The map of system users that may connect over the Unix socket as `postgres` without a

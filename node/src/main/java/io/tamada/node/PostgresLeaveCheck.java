@@ -31,7 +31,6 @@ final class PostgresLeaveCheck {
                 return null;
             }
         }
-        return "no other member could lead the PostgreSQL cluster now, and its data would be gone with"
-                + " this node; tamada list shows how far the others are";
+        return "no other member can become the leader at the moment, so the" + " cluster would lose its data with this node; run `tamada list` to" + " check the other members";
     }
 }

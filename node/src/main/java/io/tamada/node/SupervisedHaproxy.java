@@ -118,7 +118,7 @@ final class SupervisedHaproxy implements SupervisedProgram, AutoCloseable {
             case Reconciliation.Done(ProxySlots now, int commands) -> {
                 if (commands > 0) {
                     LOG.info(
-                            "HAProxy follows: {}",
+                            "updated the servers of HAProxy: {}",
                             members.stream().map(ProxyMember::name).toList());
                 }
                 write(now);

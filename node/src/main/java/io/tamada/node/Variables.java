@@ -47,20 +47,20 @@ final class Variables {
             return value.isEmpty() ? null : value;
         }
         if (!value.isEmpty()) {
-            wrong(name, name + FILE_SUFFIX + " as well", "one of the two");
+            wrong(name, name + FILE_SUFFIX + " as well", "only one of the two");
             return null;
         }
         try {
             String read = TextFile.read(Path.of(file)).stripTrailing();
             if (read.isEmpty()) {
-                wrong(name + FILE_SUFFIX, file + ", which is empty", "a file with the value");
+                wrong(name + FILE_SUFFIX, file + ", which is empty", "a file that contains the value");
             }
             return read.isEmpty() ? null : read;
         } catch (IOException | IllegalArgumentException unreadable) {
             wrong(
                     name + FILE_SUFFIX,
                     file + " (" + unreadable.getClass().getSimpleName() + ")",
-                    "a file that can be read, with the value");
+                    "a readable file that contains the value");
             return null;
         }
     }
@@ -152,7 +152,7 @@ final class Variables {
             wrong(
                     name,
                     SafeText.text(String.valueOf(value)),
-                    "a length of time such as 90min, 3h or 2d");
+                    "a duration such as 90min, 3h or 2d");
             return absent;
         }
         return time;
@@ -197,7 +197,7 @@ final class Variables {
             wrong(
                     name,
                     SafeText.text(value),
-                    "an absolute path" + (unclean ? ", without a blank or a line end at it" : ""));
+                    "an absolute path" + (unclean ? " without surrounding spaces or line breaks" : ""));
             return Path.of(absent);
         }
         return Path.of(value);

@@ -50,7 +50,7 @@ final class VolumeFiles implements NodeFiles {
                 return new NodeId(known.strip());
             } catch (IllegalArgumentException torn) {
                 throw new IOException(
-                        file + " does not hold a node id; restore it, or start on an empty volume",
+                        file + " does not contain a valid node ID; restore it, or start on an" + " empty volume",
                         torn);
             }
         }
@@ -80,7 +80,7 @@ final class VolumeFiles implements NodeFiles {
             DurableFiles.replace(directory.resolve(MEMORY), text(known));
             return true;
         } catch (IOException failure) {
-            LOG.error("cannot remember the cluster: {}", FileFailure.text(failure));
+            LOG.error("cannot save the cluster membership to disk: {}", FileFailure.text(failure));
             return false;
         }
     }

@@ -36,7 +36,7 @@ final class ClusterPoll implements AutoCloseable {
             poll.thread.start();
             return poll;
         } catch (IOException impossible) {
-            throw new DemoFailure("cannot ask the nodes: " + impossible.getMessage(), impossible);
+            throw new DemoFailure("cannot query the nodes: " + impossible.getMessage(), impossible);
         }
     }
 

@@ -57,9 +57,9 @@ final class DemoBinaries {
             }
         }
         throw new DemoFailure(
-                "no PostgreSQL server %d or later found; get it by: apt-get install postgresql,"
+                ("no PostgreSQL server %d or later found; install one with `apt-get" + " install postgresql`,")
                                 .formatted(OLDEST_POSTGRES)
-                        + " or name its directory by --bin-dir");
+                        + " or specify its directory with --bin-dir");
     }
 
     static boolean holdsServer(Path directory) {
@@ -74,7 +74,7 @@ final class DemoBinaries {
                 return candidate;
             }
         }
-        throw new DemoFailure(name + " is not installed; get it by: " + remedy);
+        throw new DemoFailure(name + " is not installed; install it with: " + remedy);
     }
 
     private static List<String> searchPath() {

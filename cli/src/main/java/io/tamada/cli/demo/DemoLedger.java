@@ -32,14 +32,14 @@ final class DemoLedger {
         String describe() {
             String text = acknowledged + " writes acknowledged";
             if (lostByFailover == 0 && lostOtherwise == 0) {
-                return text + ", every one of them there";
+                return text + ", all of them present";
             }
             if (lostByFailover > 0) {
                 text += ", %d lost by asynchronous failover".formatted(lostByFailover);
             }
             return lostOtherwise == 0
-                    ? text + ", every other one there"
-                    : text + ", %d MISSING without an excuse".formatted(lostOtherwise);
+                    ? text + ", all others present"
+                    : text + ", %d MISSING that no failover explains".formatted(lostOtherwise);
         }
     }
 

@@ -119,7 +119,7 @@ final class DemoNode {
     }
 
     private DemoFailure notEnded() {
-        return new DemoFailure(name + " could not be ended; see " + root.resolve("log/kill.log"));
+        return new DemoFailure(name + " could not be killed; see " + root.resolve("log/kill.log"));
     }
 
     void terminate() {
@@ -156,7 +156,7 @@ final class DemoNode {
             return null;
         }
         long left = reviveAfter.toNanos() - (System.nanoTime() - downSinceNanos);
-        return "killed, back in " + Math.max(0, Math.ceilDiv(left, 1_000_000_000L)) + " s";
+        return "killed, restarts in " + Math.max(0, Math.ceilDiv(left, 1_000_000_000L)) + " s";
     }
 
     private void leave() {

@@ -111,7 +111,7 @@ record DemoPorts(
                     || !free.test(chosen)) {
                 chosen++;
                 if (chosen > HIGHEST) {
-                    throw new DemoFailure("no free port for " + what + " from " + port + " on");
+                    throw new DemoFailure("found no free port for " + what + " at or above " + port);
                 }
             }
             taken.add(chosen);

@@ -86,7 +86,7 @@ final class DemoProcess {
 
     DemoFailure failure() {
         return new DemoFailure(
-                "%s ended with exit code %d; its last words:%n%s%nThe whole log: %s"
+                "%s exited with code %d. The last lines of its log:%n%s%nFull log: %s"
                         .formatted(name, exitCode(), lastOutput(), log));
     }
 

@@ -90,7 +90,7 @@ final class DemoRun {
         stopping = true;
         try {
             if (!done.await(CLEAN_UP.toMillis(), TimeUnit.MILLISECONDS)) {
-                System.err.println("tamada demo: gave up cleaning up " + directory.root());
+                System.err.println("tamada demo: timed out while cleaning up " + directory.root());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -134,7 +134,7 @@ final class DemoRun {
                 return HEALTHY;
             }
             throw new DemoFailure(
-                    "the cluster is not complete after %d s; the nodes' logs are in %s"
+                    "the cluster is not healthy after %d s; the nodes' logs are in %s"
                             .formatted(START.toSeconds(), directory.root().resolve("log")));
         }
         prepareDatabase();
@@ -192,9 +192,9 @@ final class DemoRun {
         boolean streaming = whole && isHealthy();
         screen.print(
                 streaming
-                        ? "The cluster is whole: one primary, %d streaming standby(s)."
+                        ? "The cluster is healthy: one primary, %d streaming standby(s)."
                                 .formatted(cluster.nodes().size() - 1)
-                        : "The cluster is NOT whole: expected one primary and %d streaming standby(s)."
+                        : ("The cluster is NOT healthy: expected one primary and %d streaming" + " standby(s).")
                                 .formatted(cluster.nodes().size() - 1));
         return streaming && sound ? HEALTHY : BROKEN;
     }
@@ -203,7 +203,7 @@ final class DemoRun {
         int next = Math.clamp(count, 1, Demo.MAX_NODES);
         if (next != wanted) {
             screen.print(
-                    "%s  from %d node(s) to %d"
+                    "%s  resizing from %d node(s) to %d"
                             .formatted(DemoClock.now(), cluster.nodes().size(), next));
             wanted = next;
         }
@@ -211,7 +211,7 @@ final class DemoRun {
             cluster.resize(wanted);
         }
         for (String name : cluster.supervise()) {
-            screen.print(DemoClock.now() + "  " + name + " has left");
+            screen.print(DemoClock.now() + "  " + name + " was removed");
         }
     }
 
@@ -284,7 +284,7 @@ final class DemoRun {
                 return;
             }
         }
-        screen.print(DemoClock.now() + "  nobody leads just now, so there is no leader to kill");
+        screen.print(DemoClock.now() + "  there is no leader to kill at the moment");
     }
 
     private void nodeDown(DemoNode node) {
@@ -293,7 +293,7 @@ final class DemoRun {
             leaderLostNanos = System.nanoTime();
         }
         screen.print(
-                "%s  %s is gone%s".formatted(DemoClock.now(), node.name(), led ? ", it led" : ""));
+                "%s  %s is down%s".formatted(DemoClock.now(), node.name(), led ? "; it was the leader" : ""));
     }
 
     private void revive(Duration after) throws DemoFailure {
@@ -302,7 +302,7 @@ final class DemoRun {
                 // If only the agent was killed, its remaining processes would obstruct the restart.
                 node.kill();
                 node.start();
-                screen.print(DemoClock.now() + "  " + node.name() + " is started again");
+                screen.print(DemoClock.now() + "  " + node.name() + " was restarted");
             }
         }
     }
@@ -328,7 +328,7 @@ final class DemoRun {
             block.add(status);
             if (keyboard.isThere()) {
                 block.add(
-                        "  k kill the leader   r bring killed nodes back   + - a node more or less   q quit");
+                        "  k kill the leader   r restart killed nodes   + add a node   -" + " remove a node   q quit");
             }
             if (System.nanoTime() - remarkedNanos >= REMARK.toNanos()) {
                 remarkedNanos = System.nanoTime();
@@ -350,11 +350,11 @@ final class DemoRun {
                 String after =
                         leaderLostNanos == 0
                                 ? ""
-                                : ", %d ms after the last one went"
+                                : ", %d ms after the previous leader failed"
                                         .formatted(
                                                 (System.nanoTime() - leaderLostNanos) / 1_000_000);
                 leaderLostNanos = 0;
-                screen.print("%s  %s leads%s".formatted(DemoClock.now(), leader, after));
+                screen.print("%s  %s is the leader%s".formatted(DemoClock.now(), leader, after));
             }
         }
     }
@@ -363,7 +363,7 @@ final class DemoRun {
         long millis = writer.status().lastInterruptionMillis();
         if (millis != interruptionSeenMillis) {
             interruptionSeenMillis = millis;
-            screen.print(DemoClock.now() + "  writing again after " + millis + " ms");
+            screen.print(DemoClock.now() + "  writes resumed after " + millis + " ms");
         }
     }
 
@@ -389,23 +389,23 @@ final class DemoRun {
                         "  statistics  http://127.0.0.1:%d/".formatted(ports.statistics()),
                         "  status      http://127.0.0.1:%d/cluster"
                                 .formatted(ports.rest().getFirst()),
-                        "  etcd        127.0.0.1:%d, keys below /service/%s/"
+                        "  etcd        127.0.0.1:%d, keys under /service/%s/"
                                 .formatted(ports.etcdClient(), DemoCluster.SCOPE),
                         "  files       %s: node1.yml, haproxy.cfg, log/"
                                 .formatted(directory.root()),
-                        "Kill the leader from another shell and watch:",
+                        "To watch a failover, kill the leader from another shell:",
                         "  " + cluster.killUsage(),
-                        "Make it larger or smaller: tamada demo --resize 5",
-                        "Ctrl-C ends everything"
+                        "To change the number of nodes: tamada demo --resize 5",
+                        "Ctrl-C stops the demo"
                                 + (settings.disk() == DemoSettings.DirectoryPolicy.KEPT
-                                        ? "; the files stay."
-                                        : " and removes every file."),
+                                        ? " and keeps its files."
+                                        : " and removes its files."),
                         "")) {
             screen.print(line);
         }
         if (settings.pooling()) {
             screen.print(
-                    "The writer goes through PgBouncer: psql %s%d/demo; read-only on %d"
+                    "The writer connects through PgBouncer: psql %s%d/demo; read-only port %d"
                             .formatted(user, ports.pooled(), ports.pooled() + 1));
             screen.print(
                     "A switchover does not interrupt it: tamada -c %s drill switchover"
@@ -423,7 +423,7 @@ final class DemoRun {
         while (true) {
             try {
                 DemoLedger.LedgerResult verdict = database.verify(writer.ledger());
-                screen.print("At the end: " + verdict.describe() + ".");
+                screen.print("Result: " + verdict.describe() + ".");
                 return verdict.isSound();
             } catch (SQLException notNow) {
                 if (System.nanoTime() > deadline) {
@@ -451,9 +451,9 @@ final class DemoRun {
         }
         if (!stopped) {
             screen.print(
-                    "Not everything could be stopped. What runs on works in "
+                    "Some processes could not be stopped. Their working directories are" + " under "
                             + directory.root()
-                            + ", whose files stay.");
+                            + ", which is kept.");
             return BROKEN;
         }
         return Math.max(exitCode, removeFiles(exitCode));

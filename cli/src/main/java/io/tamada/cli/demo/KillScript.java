@@ -17,8 +17,8 @@ record KillScript(Path directory) {
     String render() {
         return """
         #!/bin/sh
-        # Ends a node of this demo as a power cut would: SIGKILL to its agent and to every process
-        # of its PostgreSQL, again until none is left.      Usage: sh kill leader|node1|node2|...
+        # Kills a node of this demo as a power failure would: sends SIGKILL to its agent and to all
+        # of its PostgreSQL processes until none is left. Usage: sh kill leader|node1|node2|...
         dir=%s
         node=${1:?leader, node1, node2, ...}
         [ "$node" = leader ] && node=$(cat "$dir/leader")
@@ -31,10 +31,10 @@ record KillScript(Path directory) {
                 if place=$(readlink "$process/cwd" 2>/dev/null); then
                     case $place in "$dir/$node" | "$dir/$node"/*) ;; *) continue ;; esac
                 else
-                    # The kernel shows this of an agent to nobody: it has begun as another user.
+                    # The kernel hides the working directory of an agent that has changed its user.
                     case " $(tr '\\0' ' ' <"$process/cmdline") " in *" $dir/$node.yml "*) ;; *) printf ' -' && continue ;; esac
                 fi 2>/dev/null
-                # Somebody's shell may stand there, looking.
+                # Skip shells, because a user may be inspecting the node's directory.
                 read -r name 2>/dev/null <"$process/comm" || continue
                 case $name in *sh) continue ;; esac
                 printf ' %%s' "${process#/proc/}"
@@ -44,7 +44,7 @@ record KillScript(Path directory) {
             list
             exit 0
         fi
-        # In a container not even root is shown where the processes of others work (-); their owner is.
+        # In a container, even root cannot see the working directory of other users' processes (-).
         as_owner() {
             [ "$(id -u)" = 0 ] || return 0
             setpriv --reuid="$(stat -c %%u "$dir")" --regid="$(stat -c %%g "$dir")" --clear-groups \
@@ -61,7 +61,7 @@ record KillScript(Path directory) {
             kill -9 $victims 2>/dev/null
             round=$((round + 1))
         done
-        echo "still there: $victims" >&2
+        echo "still running: $victims" >&2
         exit 1
         """
                 .formatted(directory);

@@ -20,7 +20,7 @@ final class MembersTable {
     /// One row of the table.
     ///
     /// @param member the member as the cluster reports it, or null if the cluster does not list it.
-    /// @param absence why the node is down (`killed, back in 7 s`), or null.
+    /// @param absence why the node is down (`killed, restarts in 7 s`), or null.
     record MemberLine(
             String name,
             int postgresPort,

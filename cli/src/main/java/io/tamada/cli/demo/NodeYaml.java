@@ -20,48 +20,48 @@ record NodeYaml(
         NewCluster times =
                 new NewCluster(NewCluster.DEFAULT_TTL, NewCluster.SyncPreset.OFF, pooling);
         return """
-        # One node of the demo. Patroni's own format: see its documentation for every key.
+        # One node of the demo, in Patroni's format. docs/reference/settings.md describes every key.
 
-        # All members of one cluster share the scope; the name is this node's own.
+        # The scope is the cluster name, and is the same on all members. Each has its own name.
         scope: %1$s
         name: %2$s
 
-        # Health checks, status and commands. HAProxy asks /primary and /replica here.
+        # Health checks, status and commands. HAProxy polls /primary and /replica here.
         restapi:
           listen: 127.0.0.1:%3$d
           connect_address: 127.0.0.1:%3$d
 
-        # Where the cluster keeps who leads. In production: three etcd members on three machines.
+        # etcd holds the leader lock. In production, use three etcd members on three machines.
         etcd3:
           hosts:
             - 127.0.0.1:%4$d
 
-        # This node's poolers take this port and the next.
+        # This node's poolers use this port (read-write) and the next one (read-only).
         tamada:
           pooler: {port: %15$d}
 
         bootstrap:
-          # Read once, by the node that creates the cluster, and kept in etcd from then on.
+          # Read once, by the node that creates the cluster, and then stored in etcd.
           dcs:
-            # The leader must renew its lease within ttl seconds, or another node takes over. A dead
-            # node is noticed after this time at the latest; a dead PostgreSQL at once.
+            # The leader must renew its lease within ttl seconds, or another node takes over. A failed
+            # node is detected within this time, and a crash of PostgreSQL immediately.
             ttl: %11$d
             loop_wait: %12$d
             retry_timeout: %13$d
-            # A standby further behind than this many bytes does not take over: with asynchronous
-            # replication this bounds what a failover can lose.
+            # A standby that lags by more than this many bytes is not promoted. With asynchronous
+            # replication, this limits what a failover can lose.
             maximum_lag_on_failover: 1048576
-            # A standby on another timeline than the cluster's does not take over either.
+            # A standby that is not on the cluster's timeline is not promoted either.
             check_timeline: true
-            # PgBouncer on every node; `tamada pooling on` turns it on later.
+            # Whether PgBouncer runs on every node. `tamada pooling on` enables it later.
             tamada:
               pooling: {enabled: %14$b, default_pool_size: 8}
             postgresql:
-              # A former primary that wrote more than the new one has is brought back in line.
+              # A former primary that has diverged from the new one rejoins with pg_rewind.
               use_pg_rewind: true
               use_slots: true
               parameters:
-                # pg_rewind needs this or data checksums; here it has both.
+                # pg_rewind needs this or data checksums; the demo enables both.
                 wal_log_hints: "on"
                 hot_standby: "on"
                 wal_level: replica
@@ -69,7 +69,7 @@ record NodeYaml(
                 max_replication_slots: 10
                 max_connections: 50
                 wal_keep_size: 64MB
-          # Options of initdb, for the first node; the others are copies of it.
+          # The initdb options for the first node. The other nodes are cloned from it.
           initdb:
             - encoding: UTF8
             - data-checksums
@@ -79,7 +79,7 @@ record NodeYaml(
           connect_address: 127.0.0.1:%5$d
           data_dir: %6$s/data
           bin_dir: %7$s
-          # Written by the agent, so that no password is ever on a command line.
+          # The agent writes this file, so that no password appears on a command line.
           pgpass: %6$s/pgpass
           authentication:
             superuser:
@@ -88,17 +88,17 @@ record NodeYaml(
             replication:
               username: replicator
               password: %9$s
-            # What pg_rewind connects as; it needs no superuser.
+            # The role that pg_rewind connects as. It does not have to be a superuser.
             rewind:
               username: rewinder
               password: %10$s
-          # Small enough for three servers on a laptop.
+          # These values are small enough for three servers on a laptop.
           parameters:
             unix_socket_directories: %6$s
             password_encryption: scram-sha-256
             shared_buffers: 32MB
             max_wal_size: 256MB
-          # Who may connect: everybody by password, from this machine only.
+          # All users authenticate with a password, and can connect only from this machine.
           pg_hba:
             - local   all          all                      scram-sha-256
             - host    all          all         127.0.0.1/32 scram-sha-256

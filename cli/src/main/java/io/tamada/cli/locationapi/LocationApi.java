@@ -20,13 +20,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/// Answers `GET /apps/location/NAME` in the shape that FluxOS has, and `PUT /lie/KIND`.
+/// Serves `GET /apps/location/NAME` in the format of FluxOS, and `PUT /lie/KIND` to inject a fault.
 public final class LocationApi implements AutoCloseable {
 
     private static final String LOCATIONS = "/apps/location/";
     private static final String LIE = "/lie/";
 
-    /// What the platform adds to a node's address: its own port, not one of ours.
+    /// The platform appends its own API port to a node's address. It is not a port of Tamada.
     private static final String PLATFORM_PORT = ":16127";
 
     private static final Duration KEPT = Duration.ofMinutes(125);
@@ -45,7 +45,7 @@ public final class LocationApi implements AutoCloseable {
     private volatile ResponseFault lie = ResponseFault.NONE;
     private volatile List<String> remembered = List.of();
 
-    /// @param hosts where the instances are now; asked at each request.
+    /// @param hosts supplies the current hosts of the instances for each request.
     /// @throws IOException when the address cannot be listened on.
     public LocationApi(
             InetSocketAddress listen,
@@ -66,7 +66,7 @@ public final class LocationApi implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    /// From now on the answers are wrong in this way.
+    /// Injects this fault into all later responses.
     public void setFault(ResponseFault next) {
         remembered = hosts.get();
         lie = next;
@@ -128,7 +128,7 @@ public final class LocationApi implements AutoCloseable {
                 twice.addAll(present);
                 yield twice;
             }
-            // Addresses of documentation (RFC 5737): nobody is there.
+            // These addresses are reserved for documentation (RFC 5737), so no node has them.
             case MOVED ->
                     present.stream()
                             .map(host -> "192.0.2." + (1 + Math.floorMod(host.hashCode(), 250)))

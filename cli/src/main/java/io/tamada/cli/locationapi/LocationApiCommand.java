@@ -17,23 +17,17 @@ import picocli.CommandLine.Option;
 /// Runs a location API in the foreground.
 @Command(
         name = "location-api",
-        description =
-                "Run a small location API, for demonstrations and tests: where the nodes of a cluster"
-                        + " are.",
-        footer = {
-            "",
-            "Example: tamada location-api --app mypg --resolve node",
-            "`PUT /lie/KIND` makes it lie, as real ones do: empty, partial, stale, html, slow, ..."
-        })
+        description = {"Run a small node discovery API for demonstrations and tests.", "GET /apps/location/NAME lists the addresses of the nodes. PUT /lie/KIND injects a" + " fault into later responses. KIND is one of empty, partial, stale, html," + " failure, error_inside, slow, wrong_name, duplicates, moved and torn, or none" + " to remove the fault."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada location-api --app main --resolve node", "  tamada location-api --app main --hosts 192.0.2.11,192.0.2.12"})
 public final class LocationApiCommand implements Callable<Integer> {
 
     private static final int FAILED = 1;
     private static final int MAX_PORT = 65_535;
 
-    @Option(names = "--app", required = true, description = "The application's name.")
+    @Option(names = "--app", required = true, description = "Name of the application, as in APP_NAME of the nodes. Required.")
     private String application = "";
 
-    @Option(names = "--port", defaultValue = "8080", description = "Where to listen (8080).")
+    @Option(names = "--port", defaultValue = "8080", description = "Port to listen on. Default: 8080.")
     private int port;
 
     @ArgGroup(multiplicity = "1")
@@ -42,10 +36,10 @@ public final class LocationApiCommand implements Callable<Integer> {
     static final class Where {
         @Option(
                 names = "--resolve",
-                description = "A name whose addresses are those of the nodes, as of a service.")
+                description = "DNS name that resolves to the addresses of the nodes, such as a" + " Compose service name. Either this option or --hosts is required.")
         private @Nullable String name;
 
-        @Option(names = "--hosts", split = ",", description = "The nodes' hosts, by commas.")
+        @Option(names = "--hosts", split = ",", description = "Hosts of the nodes, separated by commas. Either this option or" + " --resolve is required.")
         private @Nullable List<String> hosts;
 
         Supplier<List<String>> supplier() {
@@ -59,7 +53,8 @@ public final class LocationApiCommand implements Callable<Integer> {
             };
         }
 
-        /// None while nobody has that name: its containers may all be down.
+        /// Returns no addresses while the name does not resolve, as when all its containers are
+        /// down.
         private static List<String> addresses(String name) {
             try {
                 return Stream.of(InetAddress.getAllByName(name))
@@ -75,7 +70,7 @@ public final class LocationApiCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (port < 0 || port > MAX_PORT) {
-            System.err.println("--port: found " + port + ", expected a port");
+            System.err.println("--port: found " + port + ", expected a port from 0 to 65535");
             return 2;
         }
         try (LocationApi api =
@@ -85,11 +80,11 @@ public final class LocationApiCommand implements Callable<Integer> {
                         where.supplier(),
                         InstantSource.system())) {
             System.out.println(
-                    "locations of " + application + " on port " + api.port() + ", /apps/location/");
+                    "Serving the node addresses of " + application + " on port " + api.port() + " at /apps/location/");
             Thread.currentThread().join();
             return 0;
         } catch (IOException taken) {
-            System.err.println("--port: " + port + " cannot be listened on: " + taken.getMessage());
+            System.err.println("--port: cannot listen on port " + port + ": " + taken.getMessage());
             return FAILED;
         }
     }

@@ -1,28 +1,28 @@
 package io.tamada.cli.locationapi;
 
-/// What is wrong with the answers; each has been seen of real platforms, or is what one would fear.
+/// A fault in the responses. Each one has been observed on real platforms or is plausible there.
 public enum ResponseFault {
     NONE,
-    /// Well-formed, and without any row.
+    /// The response is well-formed but has no rows.
     EMPTY,
     /// The last row is missing.
     PARTIAL,
-    /// The rows of the moment at which the lie began.
+    /// The rows are those of the moment at which the fault was injected.
     STALE,
-    /// A page for people instead of JSON.
+    /// The response is an HTML page instead of JSON.
     HTML,
-    /// Status 500.
+    /// The status is 500.
     FAILURE,
-    /// Status 200, and an error inside.
+    /// The status is 200, but the body reports an error.
     ERROR_INSIDE,
-    /// The answer takes longer than anybody should wait.
+    /// The response is delayed beyond any reasonable timeout.
     SLOW,
-    /// Rows of another application.
+    /// The rows belong to another application.
     WRONG_NAME,
-    /// Every row twice.
+    /// Every row appears twice.
     DUPLICATES,
-    /// Every row at an address where nobody is.
+    /// Every row has an address that no node uses.
     MOVED,
-    /// The answer ends in the middle.
+    /// The response is truncated.
     TORN
 }

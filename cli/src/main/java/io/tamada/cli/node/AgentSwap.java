@@ -30,20 +30,21 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// The steps from one agent to the next under a running server.
+/// Replaces the agent with a new process while PostgreSQL keeps running.
 ///
-/// An agent that is older than this command dies of SIGUSR1 on the spot. So what has to hold is
-/// asked here as well, before the signal.
+/// An agent that is older than this command is killed immediately by SIGUSR1, so the preconditions
+/// are also checked here, before the signal is sent.
 final class AgentSwap {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
-    /// A successor that is older than this command wants the port for itself, and has to get it
+    /// A new agent that is older than this command needs exclusive use of the port, and must get it
     /// before the guard's deadline.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-    /// Less than is left of the lease, so that nobody else can lead while `/primary` is answered.
+    /// This is shorter than the remaining lease, so that no other member can become the leader
+    /// while the stand-in answers `/primary`.
     private static final Duration STAND_IN_DURATION = AgentRestart.AMPLE;
 
     private static final double POLL_INTERVAL_SECONDS = 0.02;
@@ -67,19 +68,19 @@ final class AgentSwap {
         this.mark = StandInMark.of(data);
     }
 
-    /// @return how long it took from the signal to the successor's first answer.
+    /// @return the time from the signal to the first response of the new agent.
     Duration run() throws CommandException, IOException {
         MemberApi.MemberApiResponse health = api.get(self, "/health");
         if (!health.isSuccess()) {
             throw new CommandException(
                     1,
                     health.status() == 0
-                            ? "the agent does not answer: " + health.text()
-                            : "PostgreSQL does not run here just now; `tamada why` says what the agent does");
+                            ? "the agent is not responding: " + health.text()
+                            : "PostgreSQL is not running on this node; run `tamada why` to see" + " what the agent is doing");
         }
         try (FileChannel taken = mark.take()) {
             if (taken == null) {
-                throw new CommandException(1, "another restart of this agent is under way");
+                throw new CommandException(1, "another restart of this agent is in progress");
             }
             LongerLease lease = new LongerLease(store, settings.scope());
             return api.get(self, "/leader").isSuccess() ? swapLeader(lease) : swap();
@@ -92,7 +93,7 @@ final class AgentSwap {
                         .allMatch(name -> metric(name) == 0)) {
             throw new CommandException(
                     1,
-                    "neither guard nor watchdog would end this primary if no agent came back; switch over first");
+                    "neither the guard nor a watchdog would fence this primary if the" + " new agent failed to start; switch over first");
         }
         Thread onInterrupt = new Thread(() -> closeAtExit(lease));
         Runtime.getRuntime().addShutdownHook(onInterrupt);
@@ -126,14 +127,14 @@ final class AgentSwap {
             }
         }
         if (agent.isAlive()) {
-            throw new CommandException(1, "the agent goes on; its log says why");
+            throw new CommandException(1, "the agent did not exit; see its log for the reason");
         }
         await(
-                "the agent has ended, and no successor answers; the log says why",
+                "the agent has exited, but the new agent is not responding; see its" + " log for the reason",
                 () -> api.get(self, "/health").isSuccess());
         if (PostmasterPid.holder(data) != postmaster) {
             throw new CommandException(
-                    1, "the successor came too late, and has restarted PostgreSQL");
+                    1, "the new agent started too late, and has restarted PostgreSQL");
         }
         return since(signalled);
     }
@@ -179,7 +180,7 @@ final class AgentSwap {
         }
     }
 
-    /// Zero where the agent does not tell.
+    /// Returns zero if the agent does not report the metric.
     private double metric(String name) {
         return api.get(self, "/metrics")
                 .text()

@@ -10,12 +10,8 @@ import picocli.CommandLine.Parameters;
 /// Removes a node from its cluster permanently.
 @Command(
         name = "leave",
-        description =
-                "Remove a node from the cluster permanently, with its etcd member and its"
-                        + " replication slot. Without NAME, the node of this machine steps down and"
-                        + " stops. With NAME, a node that is stopped or lost is removed; run this on"
-                        + " any other node.",
-        footer = {"", "Example: tamada leave db2", "Example: docker exec NODE tamada leave"})
+        description = {"Remove a node from the cluster permanently.", "Its etcd member and its replication slot are removed too. Without NAME, the node" + " of this machine steps down and stops; in a container, run the command with" + " docker exec. With NAME, a node that is stopped or lost is removed; run the" + " command on any other node."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada leave", "  tamada leave db2"})
 public final class LeaveCommand extends DcsCommand {
 
     private static final int NAME_LIMIT = 255;
@@ -23,7 +19,7 @@ public final class LeaveCommand extends DcsCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The name of a member that no longer runs. Default: this node.")
+            description = "Name of a member that is stopped or lost. Default: this node.")
     private @Nullable String name;
 
     @Override

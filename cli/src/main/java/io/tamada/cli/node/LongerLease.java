@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// Longer times in the dynamic configuration, while the leader's agent is restarted. They go there,
-/// and not into the leader's lease alone, because all members have to count with the same ttl.
+/// Raises `ttl` and `retry_timeout` while the leader's agent is restarted. The values are changed
+/// in the dynamic configuration, and not only in the leader's lease, because all members must use
+/// the same ttl.
 final class LongerLease implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -49,12 +50,12 @@ final class LongerLease implements AutoCloseable {
         change(config -> longer.forEach(config::put));
     }
 
-    /// Whether the leader has moved to a long lease, by how much of its own is left.
+    /// Whether the leader has switched to the longer lease, judging by its remaining time.
     boolean isEffective(double secondsLeft) {
         return secondsLeft > usual.ttl().plus(AgentRestart.AMPLE).toSeconds();
     }
 
-    /// Puts back what nobody else has changed meanwhile.
+    /// Restores the values that nobody else has changed in the meantime.
     @Override
     public synchronized void close() throws CommandException {
         try {
@@ -62,7 +63,7 @@ final class LongerLease implements AutoCloseable {
         } catch (CommandException failure) {
             throw new CommandException(
                     1,
-                    "%s; the cluster keeps longer times until: tamada edit-config -s ttl=%d -s retry_timeout=%d"
+                    ("%s; the cluster keeps the increased ttl and retry_timeout until" + " you run: tamada edit-config -s ttl=%d -s retry_timeout=%d")
                             .formatted(
                                     failure.getMessage(),
                                     usual.ttl().toSeconds(),
@@ -86,7 +87,7 @@ final class LongerLease implements AutoCloseable {
         ControlStore.StoredConfig stored = DcsOptions.read(store, scope).seen().config();
         ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
         if (stored == null || config == null) {
-            throw new CommandException(1, "etcd has no configuration of " + scope);
+            throw new CommandException(1, "etcd has no dynamic configuration for the cluster " + scope);
         }
         edit.accept(config);
         var author =

@@ -87,9 +87,7 @@ final class MemberRemoval {
                     : new CommandException(
                             1,
                             failure.getMessage()
-                                    + "\nA node can be removed only while a majority of the etcd"
-                                    + " voters runs. If the nodes run etcd and that majority is"
-                                    + " permanently lost, run tamada recover-etcd first.");
+                                    + "\nA node can be removed only while a majority of the voting etcd" + " members is running. If the nodes manage etcd and that majority is" + " permanently lost, run tamada recover-etcd first.");
         }
     }
 
@@ -123,7 +121,7 @@ final class MemberRemoval {
             return read;
         }
         if (!List.of().equals(nodes(etcd))) {
-            throw new CommandException(1, "etcd does not answer; nothing was changed. Try again.");
+            throw new CommandException(1, "etcd is unreachable; nothing was changed. Try again.");
         }
         return new EtcdMembership(List.of(), Set.of(), List.of());
     }
@@ -149,7 +147,7 @@ final class MemberRemoval {
 
     private ClusterView awaitExpiry(MemberName name, ClusterView first) throws CommandException {
         Duration ttl = (first.config() == null ? ClusterConfig.DEFAULTS : first.config()).ttl();
-        out.accept("%s does not answer. Waiting for its lease to expire.".formatted(name));
+        out.accept("%s is unreachable. Waiting for its lease to expire.".formatted(name));
         long deadline = System.nanoTime() + ttl.plus(LEASE_MARGIN).toNanos();
         ClusterView view = first;
         while (view.member(name) != null && pause(deadline)) {

@@ -5,19 +5,11 @@ import io.tamada.node.NodeProcess;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/// Runs a whole node in the foreground.
+/// Runs a node with managed etcd in the foreground.
 @Command(
         name = "node",
-        description =
-                "Run a whole node in the foreground, as a container does: the agent, its etcd member,"
-                        + " and the search for the other nodes. Settings come from environment"
-                        + " variables.",
-        footer = {
-            "",
-            "Example: APP_NAME=my-postgres POSTGRES_SUPERUSER_PASSWORD_FILE=/run/secrets/a \\",
-            "  POSTGRES_REPLICATION_PASSWORD_FILE=/run/secrets/b tamada node",
-            "All variables: docs/how-to/containers.md"
-        })
+        description = {"Run a node with managed etcd in the foreground, as in a container.", "The node consists of the agent, its etcd member and node discovery. All settings" + " come from environment variables. POSTGRES_SUPERUSER_PASSWORD and" + " POSTGRES_REPLICATION_PASSWORD are required. APP_NAME names the cluster. Set" + " LOCATIONS, LOCATION_DNS or LOCATION_API_URLS to find the other nodes;" + " otherwise the node queries the public location API of Flux. All variables" + " are described in docs/reference/variables.md."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada node"})
 public final class NodeCommand implements Callable<Integer> {
 
     @Override

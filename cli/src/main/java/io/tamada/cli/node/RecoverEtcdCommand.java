@@ -15,27 +15,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The way out when most of the nodes that vote in etcd are lost for good.
+/// Recovers etcd after a majority of its voting members is permanently lost.
 @Command(
         name = "recover-etcd",
-        description =
-                "Restart etcd with this node as its only member, after a majority of the voters is permanently lost. Run it on one remaining node. Power off the missing nodes first: a node that is only unreachable would cause a split brain.",
-        footer = {
-            "",
-            "Example: tamada recover-etcd",
-            "Example: docker exec --interactive --tty NODE tamada recover-etcd"
-        })
+        description = {"Recover etcd after a majority of its members is permanently lost.", "etcd restarts with this node as its only member. Run the command on one remaining" + " node; in a container, use docker exec --interactive --tty. Power off the" + " missing nodes first: a node that is only unreachable would cause a split" + " brain."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada recover-etcd", "  tamada recover-etcd --yes"})
 public final class RecoverEtcdCommand implements Callable<Integer> {
 
     @Option(
             names = "--yes",
-            description = "Do not prompt for confirmation. All safety checks still apply.")
+            description = "Do not prompt for confirmation. All safety checks still apply." + " Default: prompt.")
     private boolean yes;
 
     @Option(
             names = "--force",
             description =
-                    "Do not prompt for confirmation, and skip two safety checks: recover even if the running voters could form a majority, or if another running voter has newer etcd data. To skip only the prompt, use --yes.")
+                    "Do not prompt for confirmation, and skip two safety checks:" + " recover even if the running voting members could form a majority," + " or if one of them has newer etcd data. To skip only the prompt," + " use --yes. Default: off.")
     private boolean force;
 
     @Mixin private DcsOptions options = new DcsOptions();
@@ -45,9 +40,9 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
         Path volume = NodeVolume.of(options.agent());
         if (!NodeVolume.hasNode(volume)) {
             System.err.println(
-                    "found no node in "
+                    "found no node with managed etcd in "
                             + volume
-                            + ", expected the volume of one (PGDATA's parent)");
+                            + "; run this command on such a node, or set PGDATA to its data directory");
             return 2;
         }
         if (!yes && !force && !isSure()) {
@@ -63,7 +58,7 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
             request.forget();
             if (answer == null) {
                 System.err.println(
-                        "no node runs on " + volume + ", or it is busy; its log says more");
+                        "the node in " + volume + " did not respond; check that it is running, and see its log");
                 return 1;
             }
             (answer.done() ? System.out : System.err).println(answer.message());
@@ -76,8 +71,7 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
 
     private static boolean isSure() throws IOException {
         System.out.print(
-                "etcd will restart with this node as its only member. Are the other voters powered off or permanently lost?"
-                        + " [y/N]: ");
+                "etcd will restart with this node as its only member. Are the other" + " voting etcd members powered off or permanently lost? [y/N]: ");
         System.out.flush();
         String line =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))

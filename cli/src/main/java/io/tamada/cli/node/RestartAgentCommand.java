@@ -19,35 +19,35 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Replaces the agent of this machine, as after an upgrade.
+/// Restarts the agent of this machine, for example after an upgrade.
 @Command(
         name = "restart-agent",
-        description =
-                "Restart the agent of this machine, as after an upgrade. PostgreSQL runs on, and proxies keep their clients.",
-        footer = {"", "Example: tamada restart-agent -c CONFIG.yml"})
+        description = {"Restart the agent of this machine without restarting PostgreSQL.", "Use this command after an upgrade of Tamada. Client connections stay open, also" + " those through a proxy."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada restart-agent"})
 public final class RestartAgentCommand extends DcsCommand {
 
     @Option(
             names = "--supervised",
             description =
-                    "Something else than systemd or tamada-init starts an agent that has ended.")
+                    "Confirm that a supervisor other than systemd or tamada-init" + " restarts the agent when it exits. Default: require one of these" + " two.")
     private boolean supervised;
 
     @Override
     public void run(DcsOptions store) throws CommandException {
-        // The successor will read the same file: a mistake in it shows before anything has ended.
+        // The new agent will read the same file, so an error in it is reported before anything
+        // stops.
         AgentSettings settings = store.requireAgent();
         DcsSettings cluster = store.settings();
         Path data = settings.postgresql().dataDirectory();
         try {
             ProcessHandle agent = SingleAgentCheck.find(InstanceSettings.stateDirectoryOf(data));
             if (agent == null) {
-                throw new CommandException(1, "no agent runs on " + data);
+                throw new CommandException(1, "no agent is running for the data directory " + data);
             }
             if (!supervised && !comesBack(agent)) {
                 throw new CommandException(
                         1,
-                        "nothing would start the agent (pid %d) again; expected a unit with Restart=always, or --supervised"
+                        ("nothing would restart the agent (pid %d) after it exits; run it in" + " a systemd unit with Restart=always, or use --supervised if" + " another supervisor restarts it")
                                 .formatted(agent.pid()));
             }
             // The kernel lets only processes of one user share a port.
@@ -56,7 +56,7 @@ public final class RestartAgentCommand extends DcsCommand {
             }
             Duration away = new AgentSwap(settings, cluster, agent).run();
             print(
-                    "%s has a new agent after %d ms; PostgreSQL has run on%n"
+                    "The agent of %s was restarted in %d ms; PostgreSQL kept running%n"
                             .formatted(settings.name(), away.toMillis()));
         } catch (IOException failure) {
             throw new CommandException(1, FileFailure.text(failure));

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What `tamada setup` prints at its end: how to connect, and how to add the next node.
+/// The text that `tamada setup` prints at its end: how to connect, which replication mode the
+/// cluster has, and how to add the next node.
 ///
 /// @param servers the PostgreSQL servers of the other members.
 record ClosingText(
@@ -44,15 +45,15 @@ record ClosingText(
         if (plan.takesOver()) {
             lines.add("");
             lines.add(
-                    "PostgreSQL needs one restart, at a time of your choice, before another node can join:");
-            lines.add("  " + service.command("restart " + plan.cluster() + " --force"));
+                    "PostgreSQL must be restarted once before another node can join. At" + " a convenient time, run:");
+            lines.add("  " + service.command("restart --member " + plan.name() + " --force"));
         }
         JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
         lines.add("");
         lines.add("A cluster of three nodes tolerates the failure of one node.");
         lines.addAll(join.requirements());
         lines.add(
-                "To add a node, run this on the new machine. Keep it secret; `%s` prints it again."
+                ("To add a node, run the following command on the new machine. Keep" + " it private, because it\ncontains the cluster secret. `%s` prints" + " it again.")
                         .formatted(service.command("join-command")));
         lines.add("  " + join.text());
         return lines;

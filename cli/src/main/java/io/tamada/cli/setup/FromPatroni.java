@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a node over from Patroni: its file as it is, and the order in which to swap the services.
+/// Migrates a node from Patroni: copies its configuration file unchanged, and prints the order in
+/// which to replace the services.
 final class FromPatroni {
 
     private static final String DEFAULT_USER = "postgres";
@@ -30,7 +31,7 @@ final class FromPatroni {
     private final Consumer<String> out;
     private final Consumer<String> warnings;
 
-    /// @param out gets lines, as `warnings` does.
+    /// @param out receives complete lines, as does `warnings`.
     FromPatroni(Consumer<String> out, Consumer<String> warnings) {
         this.out = out;
         this.warnings = warnings;
@@ -117,7 +118,8 @@ final class FromPatroni {
         };
     }
 
-    /// A second look, when another node has been swapped, finds the file as it has written it.
+    /// If the command is repeated after another node has been migrated, the file already has the
+    /// right content and is not written again.
     private void write(
             Path source,
             NodeService service,
@@ -139,10 +141,10 @@ final class FromPatroni {
             NodeFile.write(file, content, user);
         }
         out.accept(
-                "%s: %s %s, valid, member %s of %s"
+                "%s %s %s. The configuration is valid, for member %s of cluster %s."
                         .formatted(
                                 file,
-                                isThere ? "the same as" : "a copy of",
+                                isThere ? "is identical to" : "was written as a copy of",
                                 source,
                                 settings.name(),
                                 settings.scope()));
@@ -150,18 +152,18 @@ final class FromPatroni {
             NodeFile.write(service.environment(), EnvironmentFile.text(variables), user);
             out.accept(
                     service.environment()
-                            + ": the variables of Patroni's environment, "
+                            + " contains these variables from Patroni's environment: "
                             + String.join(", ", variables.keySet()));
         }
         service.runAs(user);
         String more = unitSettings(service, settings, user, !variables.isEmpty());
         if (service.unit() != null && !more.isEmpty()) {
             Path place = service.dropIn("patroni", more);
-            out.accept(place + ": the same for " + service.unit());
+            out.accept("Wrote %s with the settings that %s takes over from Patroni's service.".formatted(place, service.unit()));
         }
     }
 
-    /// What the unit of the package does not say already.
+    /// Returns the unit settings that are needed in addition to those of the packaged unit.
     private static String unitSettings(
             NodeService service,
             AgentSettings settings,
@@ -200,7 +202,7 @@ final class FromPatroni {
             throws DcsOptions.CommandException {
         if (!(DcsSettings.read(source, null, variables)
                 instanceof DcsSettings.DcsSettingsResult.Loaded(var store))) {
-            throw new IllegalStateException("an agent's file names its store");
+            throw new IllegalStateException("a valid agent configuration must specify the DCS");
         }
         DcsOptions.Cluster cluster = DcsOptions.read(store, settings.scope());
         for (Member member : cluster.view().members()) {

@@ -21,13 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Writes a configuration file to begin with.
+/// Writes an initial configuration file.
 @Command(
         name = "generate-config",
-        description =
-                "Write a configuration file for the server that runs on this machine, or a sample."
-                        + " PATRONI_* variables are taken in.",
-        footer = {"", "Example: tamada generate-config --sample /etc/patroni/config.yml"})
+        description = {"Generate a configuration file for a running server, or a sample.", "The server must run on this machine. The values of PATRONI_* environment variables" + " are included in the file."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada generate-config --sample /etc/tamada/tamada.yml", "  tamada generate-config --dsn postgresql://postgres@localhost db1.yml"})
 public final class GenerateConfigCommand extends OperatorCommand {
 
     private static final String ALPHABET =
@@ -36,26 +34,25 @@ public final class GenerateConfigCommand extends OperatorCommand {
 
     @Option(
             names = {"--sample"},
-            description = "For a new cluster; no server is asked.")
+            description = "Generate a sample for a new cluster, without connecting to a" + " server. Default: read the settings of the running server.")
     private boolean sample;
 
     @Option(
             names = {"--dsn"},
             paramLabel = "DSN",
             description =
-                    "How a superuser reaches the server; default: PGHOST, PGPORT, PGUSER and their"
-                            + " kin.")
+                    "Connection string with which a superuser connects to the server." + " Default: PGHOST, PGPORT, PGUSER and the other libpq environment" + " variables.")
     private @Nullable String dsn;
 
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "Where it is written, for its owner only; default: standard output.")
+            description = "File to write. Only its owner can read it. Default: standard output.")
     private @Nullable Path file;
 
     @Option(
             names = {"--force"},
-            description = "Replace FILE if it exists; passwords in it are lost.")
+            description = "Replace FILE if it exists. The passwords in it are lost. Default:" + " refuse to replace a file.")
     private boolean force;
 
     private final SecureRandom random = new SecureRandom();
@@ -106,18 +103,17 @@ public final class GenerateConfigCommand extends OperatorCommand {
             case RunningServer.ServerFacts facts -> {
                 notes.add(
                         facts.replicationRole() == null
-                                ? "To do: no role may replicate. Create replicator with the password"
-                                        + " below: CREATE ROLE replicator REPLICATION LOGIN"
+                                ? "To do: no role has the REPLICATION attribute. Create the role" + " replicator with the password below: CREATE ROLE replicator" + " REPLICATION LOGIN"
                                 : "To do: the password of "
                                         + facts.replicationRole()
-                                        + " is made up. Write the role's own, or give it this one.");
-                notes.add("To do: etcd3.hosts, and scope if it is not the right name.");
+                                        + " below is randomly generated. Replace it with the role's actual" + " password, or assign it to the role.");
+                notes.add("To do: set etcd3.hosts, and check that scope is the cluster name" + " that you want.");
                 yield GeneratedConfig.of(facts, words, hostName(), address(), this::password);
             }
         };
     }
 
-    /// Letters and digits, which need no quoting anywhere.
+    /// Generates a password of letters and digits, which needs no quoting anywhere.
     private String password() {
         StringBuilder word = new StringBuilder();
         for (int i = 0; i < PASSWORD_LENGTH; i++) {
@@ -134,7 +130,7 @@ public final class GenerateConfigCommand extends OperatorCommand {
         }
     }
 
-    /// Of this machine, IPv4 if there is one.
+    /// Returns an address of this machine, preferably an IPv4 address.
     private static String address() {
         try {
             InetAddress local = InetAddress.getLocalHost();

@@ -11,12 +11,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// A configuration file for one node, to begin with.
+/// Builds the initial configuration file of one node.
 final class GeneratedConfig {
 
     private static final String AUTHENTICATION = "scram-sha-256";
 
-    /// What runs commands, or names files of this machine, is this member's own.
+    /// These parameters run commands or name files of this machine, so they are not shared with
+    /// other members.
     private static final Set<String> LOCAL =
             Set.of(
                     "archive_command",
@@ -42,17 +43,17 @@ final class GeneratedConfig {
     private static final Map<String, String> COMMENTS =
             Map.of(
                     "scope",
-                    "All members of a cluster have the same scope; the name is each one's own.",
+                    "The scope is the cluster name, and is the same on all members." + " Each member has its own name.",
                     "restapi",
-                    "Health checks, and commands for those who know the password.",
+                    "The REST API serves health checks. Requests that change something" + " require the password.",
                     "etcd3",
-                    "Where the cluster keeps who leads: three etcd members, as a rule.",
+                    "etcd holds the leader lock and the cluster state. Use three etcd" + " members in production.",
                     "bootstrap",
-                    "Read when the cluster is created; later changes by `edit-config`.",
+                    "Used only when the cluster is created. To change these settings" + " later, run `tamada edit-config`.",
                     "postgresql",
-                    "The passwords are the same on all members.",
+                    "The passwords must be the same on all members.",
                     "tamada",
-                    "Certificates, and passwords that stand nowhere here, follow from the secret.");
+                    "The certificates and the default passwords are derived from the" + " cluster secret.");
 
     private static final List<String> ORDER =
             List.of(
@@ -70,11 +71,11 @@ final class GeneratedConfig {
 
     private GeneratedConfig() {}
 
-    /// For a cluster that does not exist yet.
+    /// Returns the configuration for a cluster that does not exist yet.
     ///
-    /// @param name of this node.
-    /// @param address under which the others find it.
-    /// @param passwords makes one up.
+    /// @param name the name of this member.
+    /// @param address the address at which other members reach this member.
+    /// @param passwords generates a random password.
     static Map<String, Object> sample(String name, String address, Supplier<String> passwords) {
         Map<String, Object> parameters = new TreeMap<>();
         parameters.put("max_connections", 100);
@@ -105,9 +106,9 @@ final class GeneratedConfig {
         return node("cluster1", name, address, parameters, true, postgresql, passwords);
     }
 
-    /// For a server that runs already, and becomes the first member.
+    /// Returns the configuration for a running server that becomes the first member.
     ///
-    /// @param superuser how it was asked: user, password, and the words of TLS.
+    /// @param superuser the connection parameters that were used: user, password and TLS options.
     static Map<String, Object> of(
             RunningServer.ServerFacts facts,
             Map<String, String> superuser,
@@ -238,8 +239,9 @@ final class GeneratedConfig {
         return Map.of("username", name, "password", password);
     }
 
-    /// Without comments; with types, only those that begin with one of them. A line that ends with
-    /// a backslash goes on in the next one.
+    /// Returns the lines of a file without its comments. If `types` is not empty, only lines that
+    /// begin with one of the types are returned. A line that ends with a backslash continues on the
+    /// next line.
     static List<String> lines(String text, List<String> types) {
         List<String> lines = new ArrayList<>();
         for (String line : text.replaceAll("\\\\\r?\n", "").split("\n", -1)) {
@@ -252,7 +254,7 @@ final class GeneratedConfig {
         return lines;
     }
 
-    /// Settings with others laid over them.
+    /// Merges two sets of settings recursively. The values of `over` override those of `base`.
     static Map<String, Object> overlaid(Map<?, ?> base, Map<?, ?> over) {
         Map<String, Object> merged = new LinkedHashMap<>();
         base.forEach((key, value) -> merged.put(String.valueOf(key), value));
@@ -269,9 +271,9 @@ final class GeneratedConfig {
         return merged;
     }
 
-    /// The file, section by section.
+    /// Renders the file, section by section.
     ///
-    /// @param notes what is left to do, as comments in front.
+    /// @param notes the remaining manual steps, which become comments at the top of the file.
     static String text(Map<String, Object> config, List<String> notes) {
         StringBuilder text = new StringBuilder();
         notes.forEach(note -> text.append("# ").append(note).append('\n'));

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A PostgreSQL that runs on this machine without an agent. It is asked by `psql` over its socket,
-/// as the owner of its data, which needs no password.
+/// A PostgreSQL server that runs on this machine without an agent. It is queried with `psql` over
+/// its Unix socket as the owner of its data, which needs no password.
 ///
-/// @param owner null when that is the caller.
+/// @param owner the owner of the data; null if that is the caller.
 record LocalServer(
         long pid, Path data, Path sockets, int port, @Nullable UnixUser owner, Path psql) {
 
@@ -28,7 +28,8 @@ record LocalServer(
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
-    /// By the lock file of its socket; null when none has the port, or one that is another user's.
+    /// Finds the server by the lock file of its socket. Returns null if no server uses the port, or
+    /// if the server belongs to another user.
     static @Nullable LocalServer on(int port, Path binDirectory) throws IOException {
         for (Path sockets : SOCKETS) {
             Path lock = sockets.resolve(".s.PGSQL." + port + ".lock");
@@ -49,7 +50,7 @@ record LocalServer(
         return null;
     }
 
-    /// Everybody may write such a file into `/tmp`.
+    /// Verifies the lock file, because any user can create such a file in `/tmp`.
     private static boolean isOfServer(Path lock, long pid, Path data) throws IOException {
         return ProcessHandle.of(pid).isPresent()
                 && PostmasterPid.holder(data) == pid
@@ -61,7 +62,8 @@ record LocalServer(
         return RunningServer.facts(reported.substring(Math.max(0, reported.indexOf('{'))));
     }
 
-    /// Gives the agent a role of its own, so that no password of anybody else changes.
+    /// Creates a separate role for the agent, so that the passwords of existing roles do not
+    /// change.
     void createRole(String name, String attribute, Secret password) throws IOException {
         String _ =
                 query(
@@ -89,25 +91,25 @@ record LocalServer(
                 "SET search_path TO pg_catalog; SET client_encoding TO utf8;\n" + sql);
     }
 
-    /// Keeps the system from starting or stopping this server: after a crash of the machine it
-    /// would bring an old primary up beside the new one.
+    /// Prevents the operating system from starting or stopping this server. Otherwise, after a
+    /// crash of the machine, it would start a former primary in addition to the new one.
     void takeFromSystem(Path configuration, Consumer<String> out) throws IOException {
         Path start = DistributionServers.startFile(configuration);
         if (DistributionServers.startsAtBoot(configuration)) {
             Files.writeString(
                     start, Files.readString(start).replaceAll(DistributionServers.AUTO, "manual"));
-            out.accept(start + " says manual now.");
+            out.accept("Set " + start + " to manual, so that this server does not start at boot.");
         }
         String unit = Systemctl.unitLedBy(pid);
         if (unit == null) {
             return;
         }
         Systemctl.run("disable", unit);
-        // A unit that an operator has written lies where the mask would.
+        // A unit file in /etc cannot be masked, because the mask would have the same path.
         if (!Systemctl.show(unit, "FragmentPath").startsWith("/etc/")) {
             Systemctl.run("mask", unit);
         }
-        out.accept("The unit %s is %s now.".formatted(unit, Systemctl.show(unit, "UnitFileState")));
+        out.accept("The systemd unit %s is now %s.".formatted(unit, Systemctl.show(unit, "UnitFileState")));
     }
 
     void stop() throws IOException {
@@ -115,7 +117,7 @@ record LocalServer(
         long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (PostmasterPid.holder(data) == pid) {
             if (System.nanoTime() - end > 0 || !WatchOptions.slept(0.05)) {
-                throw new IOException("the server on " + data + " does not stop");
+                throw new IOException("the PostgreSQL server with the data directory " + data + " did not stop in time; stop it and run setup again");
             }
         }
     }

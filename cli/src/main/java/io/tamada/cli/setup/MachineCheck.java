@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What has to hold before `tamada setup` changes anything.
+/// Checks the requirements that must be met before `tamada setup` changes anything.
 final class MachineCheck {
 
     private static final int OLDEST_MAJOR = 13;
@@ -37,7 +37,7 @@ final class MachineCheck {
             throw SetupPrompts.wrong(
                     "--bin-dir",
                     "no PostgreSQL server",
-                    "the directory of postgres and initdb; Debian: apt install postgresql, Red Hat: dnf install postgresql-server");
+                    "the directory that contains postgres and initdb; to install them," + " run `apt install postgresql` (Debian) or `dnf install" + " postgresql-server` (Red Hat)");
         }
         Path directory = PathCheck.checked("--bin-dir", binDirectory);
         int major = major(directory);
@@ -52,7 +52,7 @@ final class MachineCheck {
         try {
             String _ = ShortCommand.run(List.of("openssl", "version"), "");
         } catch (IOException missing) {
-            throw SetupPrompts.wrong("PATH", "no openssl", "the package openssl, for certificates");
+            throw SetupPrompts.wrong("PATH", "no openssl", "the openssl binary, which issues the certificates; install the" + " package openssl");
         }
         try {
             if (plan.pooling()) {
@@ -69,23 +69,23 @@ final class MachineCheck {
         } catch (IOException missing) {
             throw new CommandException(
                     ExitCodes.BAD_CONFIGURATION,
-                    missing.getMessage() + ", or name another one by --etcd");
+                    missing.getMessage() + ", or specify an external etcd with --etcd");
         }
     }
 
-    /// A server on the port is taken over, or is an empty one that may be stopped.
+    /// Checks that the server on the port can be taken over, or is empty and may be stopped.
     static void server(NodePlan plan, LocalServer server, RunningServer.ServerFacts facts)
             throws CommandException {
-        String found = "a server on " + server.data();
+        String found = "a PostgreSQL server with the data directory " + server.data();
         if (Files.exists(server.data().resolve("patroni.dynamic.json"))) {
             throw SetupPrompts.wrong(
                     "--port",
                     found + " that belongs to a cluster",
-                    "a free port; a node of Patroni moves by --from-patroni FILE");
+                    "a free port; to migrate a Patroni node, use --from-patroni FILE");
         }
         if (facts.standby()) {
             throw SetupPrompts.wrong(
-                    "--port", found + " that is a standby", "a free port; begin on its primary");
+                    "--port", found + " that is a standby", "a free port; to take over this database, run setup on its primary");
         }
         if (facts.used() && !plan.takesOver()) {
             throw SetupPrompts.wrong(
@@ -95,7 +95,8 @@ final class MachineCheck {
         }
     }
 
-    /// A tarball that root has unpacked at home is of no use to the owner of the data.
+    /// Checks that the owner of the data can run Tamada, which fails if root has unpacked the
+    /// tarball in its home directory.
     static void reachableFor(@Nullable UnixUser owner) throws CommandException {
         Path launcher = NodeService.launcher();
         try {
@@ -104,8 +105,8 @@ final class MachineCheck {
         } catch (IOException closed) {
             throw SetupPrompts.wrong(
                     launcher.toString(),
-                    "a place that the owner of the data cannot enter",
-                    "one such as /opt/tamada");
+                    "a directory that the owner of the data directory cannot access",
+                    "an installation in an accessible directory, such as /opt/tamada");
         }
     }
 
@@ -119,8 +120,8 @@ final class MachineCheck {
         if (plan.isFirst() && !(view.initialization() instanceof Initialization.Absent)) {
             throw SetupPrompts.wrong(
                     "--cluster",
-                    plan.cluster() + ", which that etcd has already",
-                    "a new name, or --join");
+                    plan.cluster() + ", which already exists in that etcd",
+                    "a new cluster name, or --join to add this node to that cluster");
         }
         if (hasMembers && view.members().isEmpty()) {
             throw SetupPrompts.wrong(
@@ -143,8 +144,8 @@ final class MachineCheck {
         }
         throw SetupPrompts.wrong(
                 "--data-dir",
-                "something in " + data,
-                "an empty directory; a server is taken over while it runs on --port");
+                "existing files in " + data,
+                "an empty directory; to take over an existing server, start it and" + " specify its port with --port");
     }
 
     /// A node without PgBouncer can still be a standby, so on a joining node that is a warning.

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes this machine a node. All checks come first; only then does it write files and stop a
-/// server that is in the way.
+/// Configures this machine as a node. All checks run first. Only then are files written and a
+/// conflicting server stopped.
 record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
 
     private static final int PASSWORD_ATTEMPTS = 3;
@@ -99,7 +99,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
             throw SetupPrompts.wrong(
                     "--data-dir",
                     "no user postgres",
-                    "a directory of the user that PostgreSQL is to run as");
+                    "a directory owned by the user that PostgreSQL will run as");
         }
         MachineCheck.reachableFor(owner);
         PathCheck.reachable("--data-dir", plan.data(), owner, obstacles);
@@ -165,7 +165,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                 DistributionServers.inTheWay(
                         DistributionServers.USUAL, draft.settings().postgresql())) {
             obstacles.warn(
-                    "the unit postgresql will start a second server on this port at boot; to prevent that, run: echo manual >"
+                    "the systemd unit postgresql will start a second server on this" + " port at boot; to prevent that, run: echo manual >"
                             + ShellWord.of(start));
         }
         Files.deleteIfExists(node.begin());
@@ -186,17 +186,18 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
             server.createRole(
                     NodePlan.REPLICATOR, "REPLICATION", plan.password(ClusterAccount.REPLICATION));
             out.accept(
-                    "The server on %s is taken over; it has the new roles %s and %s."
+                    "Took over the PostgreSQL server in %s, and created the roles %s and %s."
                             .formatted(server.data(), plan.superuser(), NodePlan.REPLICATOR));
         } else {
             server.stop();
             out.accept(
-                    "The empty server on %s had the port, and is stopped. Its files stay."
+                    ("Stopped the empty PostgreSQL server in %s, which was using the" + " port. Its files are kept.")
                             .formatted(server.data()));
         }
     }
 
-    /// Where `psql` looks, if the server may write there. Nodes that share a machine have one each.
+    /// Returns the default socket directory of `psql`, if the server may write there. Nodes that
+    /// share a machine each get their own directory.
     private static Path sockets(NodePlan plan, @Nullable UnixUser owner) throws CommandException {
         Path directory =
                 plan.listen().equals("*")
@@ -209,7 +210,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
         return directory;
     }
 
-    /// Makes a directory of the owner's alone, and those above it that are missing.
+    /// Creates a directory that only the owner can access, and any missing parent directories.
     private static void directory(Path path, @Nullable UnixUser owner) throws IOException {
         Path parent = path.getParent();
         if (parent != null && Files.notExists(parent)) {

@@ -39,7 +39,7 @@ final class NodeConfig {
 
     private NodeConfig() {}
 
-    /// For a node that initdb or a base backup will fill.
+    /// Returns the configuration of a node whose data will be created by initdb or a base backup.
     static Map<String, Object> of(NodePlan plan, Path binDirectory, Path sockets) {
         SetupOptions options = plan.options();
         Map<String, Object> file = new LinkedHashMap<>();
@@ -62,14 +62,14 @@ final class NodeConfig {
                                 ClusterAccount.RESTAPI.defaultUser(plan.takenOver()),
                                 "password",
                                 plan.password(ClusterAccount.RESTAPI).reveal())));
-        // Members check each other's certificates only where they have one to show.
+        // Members verify each other's certificates only if they have a client certificate.
         file.put("ctl", Map.of("certfile", plan.certificate().toString()));
         if (!plan.etcd().isEmpty()) {
             file.put(
                     "etcd3",
                     Map.of("hosts", plan.etcd().stream().map(HostPort::toString).toList()));
         }
-        // A later node must not begin a second cluster. In the nodes' own etcd it cannot.
+        // A joining node must not bootstrap a second cluster. With managed etcd, it cannot.
         if (plan.isFirst() || plan.etcd().isEmpty()) {
             file.put(
                     "bootstrap",
@@ -156,8 +156,8 @@ final class NodeConfig {
                                 plan.certificate().toString()));
     }
 
-    /// A server that was taken over may have a certificate of another authority, or none at first.
-    /// `pg_hba` still lets other nodes in over TLS alone.
+    /// A server that was taken over may have a certificate of another CA, or none at first.
+    /// `pg_hba` still requires TLS for connections from other nodes.
     private static Map<String, Object> login(NodePlan plan, String user, Secret password) {
         Map<String, Object> login =
                 new TreeMap<>(Map.of("username", user, "password", password.reveal()));
@@ -178,8 +178,9 @@ final class NodeConfig {
                 .toList();
     }
 
-    /// For a running server. Its parameters and its rules for clients become those of the cluster,
-    /// so that every node can take its place, and its replication slots stay.
+    /// Returns the configuration for taking over a running server. Its parameters and client
+    /// authentication rules become those of the cluster, so that every node can replace it. Its
+    /// replication slots are kept.
     static Map<String, Object> takingOver(
             NodePlan plan, RunningServer.ServerFacts server, Path sockets) {
         SortedMap<String, String> shared = new TreeMap<>(server.settings());
@@ -188,8 +189,8 @@ final class NodeConfig {
         SortedMap<String, String> own = new TreeMap<>(shared);
         own.keySet().removeIf(name -> !PLACES.matcher(name).matches());
         shared.keySet().removeAll(own.keySet());
-        // Clients may check the certificate that it has. Nobody checks the one that Debian makes
-        // up.
+        // Clients may verify the server's existing certificate, so it is kept, unless it is
+        // Debian's self-signed default.
         if ("on".equals(shared.remove("ssl"))
                 && !own.getOrDefault("ssl_cert_file", "").contains("snakeoil")) {
             own.putIfAbsent("ssl_cert_file", "server.crt");
@@ -221,7 +222,7 @@ final class NodeConfig {
                         Map.of("config_dir", directory(server).toString(), "parameters", own)));
     }
 
-    /// Where a server has its configuration files.
+    /// Returns the directory of a server's configuration files.
     static Path directory(RunningServer.ServerFacts server) {
         return Path.of(server.settings().getOrDefault("config_file", ""))
                 .resolveSibling(".")

@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/// A file with passwords, written whole or not at all.
+/// Writes a file that contains passwords atomically.
 final class NodeFile {
 
     private NodeFile() {}
@@ -23,12 +23,11 @@ final class NodeFile {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     file
-                            + " exists already, with passwords that may be nowhere else; expected a"
-                            + " new file, or --force to replace it");
+                            + " already exists and may hold the only copy of its passwords;" + " specify a new file, or use --force to replace it");
         }
     }
 
-    /// Only the writer may read it, and the group of `reader` where one is given.
+    /// Writes a file that only the current user and, if given, the group of `reader` can read.
     static void write(Path file, String text, @Nullable UnixUser reader)
             throws DcsOptions.CommandException {
         write(file, text.getBytes(StandardCharsets.UTF_8), reader);
@@ -61,8 +60,8 @@ final class NodeFile {
         }
     }
 
-    /// The owner of the data, whom the agent runs as; null when this is not root, who could give
-    /// the file to somebody.
+    /// Returns the owner of the data, which is the user that the agent runs as. Returns null unless
+    /// the caller is root, because only root can act as another user.
     static @Nullable UnixUser ownerOf(Path data) throws IOException {
         if (!isRoot()) {
             return null;

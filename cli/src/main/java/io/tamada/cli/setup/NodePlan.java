@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A node as `tamada setup` will make it.
+/// The settings of the node that `tamada setup` will create.
 ///
-/// @param others where other nodes are; empty for the first one.
-/// @param etcd empty where the nodes run it.
+/// @param others the hosts of existing nodes; empty for the first node.
+/// @param etcd the addresses of an external etcd; empty if the nodes manage etcd.
 /// @param passwords those that the operator has given; the others are derived from the secret.
-/// @param takenOver whether the cluster has begun with a server that was there before.
-/// @param options for what nobody is asked about.
+/// @param takenOver whether the cluster was created from an existing server.
+/// @param options the source of the settings for which there is no prompt.
 @RecordBuilder
 record NodePlan(
         String cluster,
@@ -53,7 +53,8 @@ record NodePlan(
         return passwords.getOrDefault(account, account.derivedPassword(secret));
     }
 
-    /// Nodes on addresses of the loopback share one machine, and so its ports.
+    /// Nodes with loopback addresses share one machine and its ports, so each listens only on its
+    /// own address.
     String listen() {
         return new HostPort(address, 0).isLoopback() ? address : "*";
     }

@@ -10,17 +10,18 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What starts and stops a node, and asks about it, as lines to type.
+/// The service that runs a node, and the command lines with which an operator starts and queries
+/// it.
 ///
-/// @param unit of systemd, without `.service`; null where systemd does not run the file.
+/// @param unit the systemd unit without `.service`; null if systemd does not run this file.
 record NodeService(Path file, @Nullable String unit) {
 
     static final Path DIRECTORY = Path.of("/etc/tamada");
 
-    /// What the commands read when no file is named.
+    /// The file that the commands read by default.
     static final Path USUAL = DcsOptions.MACHINES_FILE;
 
-    /// Where the commands of this user look first.
+    /// Returns the default configuration file of the current user.
     static Path usualFile() {
         return NodeFile.isRoot() ? USUAL : DcsOptions.usersFile();
     }
@@ -38,7 +39,7 @@ record NodeService(Path file, @Nullable String unit) {
         return new NodeService(file, file.equals(USUAL) ? "tamada" : "tamada@" + instance);
     }
 
-    /// Variables that lie over the file.
+    /// Returns the file of environment variables that override the configuration file.
     Path environment() {
         return file.resolveSibling(
                 String.valueOf(file.getFileName()).replaceFirst("\\.ya?ml$", "") + ".env");
@@ -54,7 +55,7 @@ record NodeService(Path file, @Nullable String unit) {
                 : agent;
     }
 
-    /// A command about the cluster.
+    /// Returns a command line for this node's cluster.
     String command(String words) {
         return program() + " " + words + (isDefault() ? "" : " -c " + ShellWord.of(file));
     }
@@ -64,7 +65,8 @@ record NodeService(Path file, @Nullable String unit) {
         return file.equals(USUAL) || file.equals(usualFile());
     }
 
-    /// As it was called, quoted for a shell: `tamada`, or the launcher of a checkout.
+    /// Returns the name by which the program was called, quoted for a shell: `tamada`, or the
+    /// launcher of a checkout.
     static String program() {
         return ShellWord.of(calledAs());
     }
@@ -73,7 +75,7 @@ record NodeService(Path file, @Nullable String unit) {
         return System.getProperty("tamada.launcher", "tamada");
     }
 
-    /// Gives systemd the unit, where no package has.
+    /// Installs the systemd unit, unless a package has installed it.
     void installUnit(Consumer<String> out) throws IOException {
         if (unit == null || !Systemctl.show(unit, "LoadState").equals("not-found")) {
             return;
@@ -110,7 +112,7 @@ record NodeService(Path file, @Nullable String unit) {
         return place;
     }
 
-    /// Lets the unit run as the owner of the data, where that is not the usual one.
+    /// Makes the unit run as the owner of the data, if that user is not `postgres`.
     void runAs(@Nullable UnixUser owner) throws IOException {
         if (unit != null && owner != null && !owner.name().equals("postgres")) {
             dropIn("user", "User=" + owner.name() + "\nGroup=\n");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// How this machine runs Patroni on a file.
 ///
-/// @param unit of systemd, without `.service`; null if Patroni runs outside a unit of its own.
+/// @param unit the systemd unit without `.service`; null if Patroni has no unit of its own.
 /// @param variables Patroni's whole environment.
 record PatroniService(
         @Nullable String unit, boolean isRunning, SortedMap<String, String> variables) {

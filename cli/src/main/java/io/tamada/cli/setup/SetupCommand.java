@@ -16,47 +16,41 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Makes this machine a node.
+/// Configures this machine as a node and starts it.
 @Command(
         name = "setup",
         sortOptions = false,
-        description =
-                "Make this machine a node and start it: of a new cluster, of one that runs, or in Patroni's place. The first node takes over a PostgreSQL that runs here.",
-        footer = {
-            "",
-            "Example: tamada setup --cluster shop",
-            "Example: tamada setup --from-patroni /etc/patroni/config.yml"
-        })
+        description = {"Configure this machine as a node, and start it.", "Setup creates a new cluster, joins a running cluster (--join), or prepares the" + " migration of a Patroni node (--from-patroni). If a PostgreSQL server with" + " data is running on this machine, the first node takes it over. On a" + " terminal, setup prompts for the main settings that are not given as options."},
+        footerHeading = "%nExamples:%n", footer = {"  tamada setup", "  tamada setup --yes --cluster shop --synchronous on", "  tamada setup --from-patroni /etc/patroni/config.yml"})
 public final class SetupCommand extends OperatorCommand {
 
     @Mixin private SetupOptions options = new SetupOptions();
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Ask nothing, and take the defaults.")
+            description = "Do not prompt; use the default for every option that is not given." + " Default: prompt if run on a terminal.")
     private boolean yes;
 
-    @Option(names = "--no-start", description = "Prepare everything, and start nothing.")
+    @Option(names = "--no-start", description = "Write the configuration, but do not start the node. Default: start it.")
     private boolean noStart;
 
     @Option(
             names = {"--from-patroni"},
             paramLabel = "FILE",
             description =
-                    "Take over a node of Patroni: check its file, copy it, and say in which order to"
-                            + " swap the services.")
+                    "Migrate a Patroni node: validate and copy its configuration file" + " FILE, and print the steps that replace Patroni with Tamada." + " Nothing is stopped or started.")
     private @Nullable Path patroni;
 
     @Option(
             names = {"--output"},
             paramLabel = "FILE",
             description =
-                    "The configuration file to write; default: /etc/tamada/tamada.yml, without root ~/.config/tamada/tamada.yml.")
+                    "Configuration file to write. Default: /etc/tamada/tamada.yml for" + " root, and ~/.config/tamada/tamada.yml for other users.")
     private @Nullable Path output;
 
     @Option(
             names = {"--force"},
-            description = "Replace that file if it exists; passwords in it are lost.")
+            description = "Replace the configuration file if it exists. Its cluster secret" + " and passwords are lost. Default: refuse to replace it.")
     private boolean force;
 
     @Override
@@ -115,7 +109,7 @@ public final class SetupCommand extends OperatorCommand {
                             (options.cluster == null ? "NAME" : options.cluster) + ".yml");
             throw SetupPrompts.wrong(
                     "--output",
-                    "that " + file + " exists already",
+                    "that " + file + " already exists",
                     "a new file. For a second cluster on this machine, use --output %s. With --force, the existing file is replaced, and its secret and passwords are lost"
                             .formatted(
                                     ShellWord.of(

@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// From options, answers and defaults to a [NodePlan].
+/// Builds a [NodePlan] from options, answers to prompts, and defaults.
 ///
-/// @param dialogue null where nobody is asked.
+/// @param dialogue null if the command must not prompt.
 record SetupPrompts(
         SetupOptions options, Map<String, String> environment, @Nullable Prompter dialogue) {
 
@@ -36,12 +36,12 @@ record SetupPrompts(
     private static final int ETCD_PORT = 2379;
 
     /// @param running the data directory of a server that runs on the port; null for none.
-    /// @param isUsed whether that server holds anything.
+    /// @param isUsed whether that server contains user data.
     NodePlan plan(@Nullable Path running, boolean isUsed) throws CommandException {
         checkNumbers();
         List<String> tlsNames = tlsNames();
         String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
-        String join = answer(options.join, "Other nodes that run already", NONE);
+        String join = answer(options.join, "Address of a running node to join, or none to create a new cluster", NONE);
         List<String> others = new ArrayList<>();
         for (String one : join.equalsIgnoreCase(NONE) ? List.<String>of() : items(join)) {
             others.add(host("--join", one));
@@ -59,9 +59,9 @@ record SetupPrompts(
                         "--address",
                         answer(
                                 options.address,
-                                "Address at which the others reach it",
+                                "Address at which other nodes reach this node",
                                 ownAddress(others)));
-        // The line that the first node prints has all that must be the same.
+        // The join command contains every setting that must be the same on all nodes.
         boolean isTold =
                 environment.containsKey(SetupOptions.SECRET_VARIABLE) && options.join != null;
         List<HostPort> etcd =
@@ -70,7 +70,7 @@ record SetupPrompts(
                                 ? SetupOptions.HERE
                                 : answer(
                                         options.etcd,
-                                        "etcd: here, looked after by the nodes, or its addresses",
+                                        "Addresses of an external etcd, or here to let the nodes manage etcd",
                                         SetupOptions.HERE));
         Path usual = running != null && isUsed && others.isEmpty() ? running : usualData(cluster);
         Path data =
@@ -162,7 +162,7 @@ record SetupPrompts(
             return new Secret(HexFormat.of().formatHex(random));
         }
         if (given.isEmpty() && dialogue != null) {
-            given = dialogue.secret("Secret of the cluster").strip();
+            given = dialogue.secret("Cluster secret").strip();
         }
         return checkedSecret(
                 SetupOptions.SECRET_VARIABLE,
@@ -204,7 +204,7 @@ record SetupPrompts(
                     && account == ClusterAccount.SUPERUSER
                     && !isSettled
                     && dialogue != null
-                    && dialogue.confirm("Choose the superuser's password yourself?")) {
+                    && dialogue.confirm("Choose the superuser's password yourself, instead of using a" + " generated one?")) {
                 given = dialogue.secret("Password");
             }
             if (given != null) {
@@ -252,7 +252,7 @@ record SetupPrompts(
                 throw wrong(
                         "--etcd",
                         "'" + one.replaceAll(".*@", "***@") + "'",
-                        "here, or HOST:PORT; PATRONI_ETCD3_* variables give TLS and a user");
+                        "here, or HOST:PORT; set PATRONI_ETCD3_* variables for TLS and" + " authentication");
             }
             hosts.add(host);
         }
@@ -263,7 +263,8 @@ record SetupPrompts(
         return List.of(text.replaceAll("^[,\\s]+|[,\\s]+$", "").split("[,\\s]+", -1));
     }
 
-    /// The one from which the kernel would send to another node. No packet leaves.
+    /// Returns the source address that the kernel would use to reach another node. No packet is
+    /// sent.
     private String ownAddress(List<String> others) {
         if (others.isEmpty() || options.address != null) {
             return OwnHost.guess();
@@ -301,7 +302,7 @@ record SetupPrompts(
         if (host == null
                 || host.port() != 0
                 || List.of("*", "0.0.0.0", "::").contains(host.host())) {
-            throw wrong(option, "'" + text + "'", "a machine's name or address, without a port");
+            throw wrong(option, "'" + text + "'", "a host name or an IP address, without a port");
         }
         return host.host();
     }

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// In which order the nodes of a Patroni cluster get another agent: the standbys first, so that
-/// clients are interrupted once, by the switchover before the last node.
+/// The order in which the nodes of a Patroni cluster are migrated. The standbys come first, so that
+/// clients are interrupted only once, by the switchover before the last node.
 final class SwapOrder {
 
     private final String scope;
@@ -29,11 +29,11 @@ final class SwapOrder {
         return view.leader() != null && view.leader().name().equals(member.name());
     }
 
-    /// The members in order, and what to type here now.
+    /// Returns the members in migration order, and the commands to run on this node.
     ///
     /// @param patroni the unit of Patroni; null if it has none of its own.
     String text(@Nullable String patroni, NodeService tamada) {
-        StringBuilder text = new StringBuilder("Cluster " + scope + ", in this order:\n");
+        StringBuilder text = new StringBuilder("Migrate the members of cluster " + scope + " in this order:\n");
         int width = members.stream().mapToInt(m -> m.name().value().length()).max().orElse(1);
         for (Member member : members) {
             text.append(
@@ -55,38 +55,38 @@ final class SwapOrder {
         if (here != null && here.isTamada()) {
             return (next == null
                             ? "Every node runs Tamada.\n"
-                            : "This node runs Tamada already. Next: " + next.name() + ".\n")
+                            : "This node already runs Tamada. Next node: " + next.name() + ".\n")
                     + rollback(patroni, tamada);
         }
         if (view.leader() == null) {
-            return "Nobody leads at the moment. Wait until somebody does, and run this again.\n";
+            return "The cluster has no leader. Wait until it has one, and run this" + " command again.\n";
         }
         boolean leads = here != null && leads(here);
         if (leads && next != null) {
-            return "This node leads, so it comes last. Next: "
+            return "This node is the leader, so migrate it last. Next node: "
                     + next.name()
-                    + ". Run this here again when the others run Tamada.\n";
+                    + ". Run this command here again when all other nodes run Tamada.\n";
         }
-        StringBuilder text = new StringBuilder("Now, on this node:\n");
+        StringBuilder text = new StringBuilder("Run these commands on this node:\n");
         if (leads && members.size() > 1) {
             line(
                     text,
                     tamada.command("switchover --leader " + self + " --force"),
-                    "clients are interrupted for a moment");
+                    "interrupts clients briefly");
         }
         if (tamada.unit() == null || patroni == null) {
-            line(text, "stop Patroni, and keep it from coming back", null);
+            line(text, "stop Patroni, and disable its automatic start", null);
         } else {
-            line(text, "systemctl disable --now " + patroni, "PostgreSQL stops with it");
+            line(text, "systemctl disable --now " + patroni, "also stops PostgreSQL");
         }
         line(text, tamada.start(), null);
         line(
                 text,
                 tamada.command("list"),
                 next == null
-                        ? "until " + self + (members.size() > 1 ? " streams" : " leads")
-                        : "when %s streams, go on with %s%s"
-                                .formatted(self, next.name(), leads(next) ? ", which leads" : ""));
+                        ? "repeat until " + self + (members.size() > 1 ? " is streaming" : " is the leader")
+                        : "when %s is streaming, continue with %s%s"
+                                .formatted(self, next.name(), leads(next) ? ", which is the leader" : ""));
         return text + rollback(patroni, tamada);
     }
 
@@ -94,7 +94,7 @@ final class SwapOrder {
         if (tamada.unit() == null) {
             return "";
         }
-        StringBuilder text = new StringBuilder("\nThe way back, in the same order of nodes:\n");
+        StringBuilder text = new StringBuilder("\nTo roll back to Patroni, run these commands on each node," + " standbys first:\n");
         line(text, "systemctl disable --now " + tamada.unit(), null);
         line(text, patroni == null ? "start Patroni" : "systemctl enable --now " + patroni, null);
         return text.toString();

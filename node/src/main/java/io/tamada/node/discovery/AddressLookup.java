@@ -36,12 +36,12 @@ final class AddressLookup {
     /// @param endNanos the deadline, on the scale of `System.nanoTime`.
     DiscoveryResult answerBy(long endNanos) {
         if (pending == null) {
-            return new Unusable(source(), "not asked");
+            return new Unusable(source(), "not queried yet");
         }
         try {
             return pending.get(Math.max(1, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            return new Unusable(source(), "no answer in time");
+            return new Unusable(source(), "the lookup timed out");
         } catch (ExecutionException bug) {
             return new Unusable(source(), String.valueOf(bug.getMessage()));
         } catch (InterruptedException e) {
@@ -62,7 +62,7 @@ final class AddressLookup {
             }
             return new Listed(source(), found);
         } catch (UnknownHostException | SecurityException unknown) {
-            return new Unusable(source(), "no address is known");
+            return new Unusable(source(), "the name cannot be resolved");
         }
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// Queries all configured sources of node discovery. The results are ordered: location APIs, then
-/// DNS names, then the fixed list.
+/// DNS names, then the seed list.
 public final class DiscoverySources implements NodeDiscovery {
 
     private static final int OK = 200;
@@ -59,7 +59,7 @@ public final class DiscoverySources implements NodeDiscovery {
         if (!hosts.isEmpty()) {
             answers.add(
                     new Listed(
-                            "the fixed list",
+                            "the seed list",
                             hosts.stream().map(host -> new Location(host, 0)).toList()));
         }
         return answers;

@@ -67,7 +67,7 @@ final class LocationDocument {
                             + (message.isEmpty() ? "" : ": " + shown(message)));
         }
         if (!data.isArray()) {
-            throw new UnusableResponseException("data is no list");
+            throw new UnusableResponseException("the field data is not a list");
         }
         if (data.size() > MAX_ROWS) {
             throw new UnusableResponseException(data.size() + " rows, more than " + MAX_ROWS);
@@ -77,7 +77,7 @@ final class LocationDocument {
             String name = row.path("name").asText();
             if (!name.equals(application)) {
                 throw new UnusableResponseException(
-                        "a row is of '" + shown(name) + "', not of '" + application + "'");
+                        "a row belongs to the application '" + shown(name) + "', expected '" + application + "'");
             }
             expiries.merge(host(row.path("ip")), expiry(row.path("expireAt")), Math::max);
         }
@@ -95,7 +95,7 @@ final class LocationDocument {
                 }
             }
         }
-        throw new UnusableResponseException("a row has the address '" + shown(ip.asText()) + "'");
+        throw new UnusableResponseException("a row has the invalid address '" + shown(ip.asText()) + "'");
     }
 
     private static long expiry(JsonNode moment) throws UnusableResponseException {
@@ -106,7 +106,7 @@ final class LocationDocument {
             return Instant.parse(moment.asText()).toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException other) {
             throw new UnusableResponseException(
-                    "a row expires at '" + shown(moment.asText()) + "'");
+                    "a row has the invalid expiry time '" + shown(moment.asText()) + "'");
         }
     }
 

@@ -55,15 +55,14 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
     public ClusterSecret {
         if (text.length() < SHORTEST) {
             throw new IllegalArgumentException(
-                    "the cluster's secret has "
+                    "the cluster secret has "
                             + text.length()
                             + " characters, expected at least "
                             + SHORTEST);
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "the cluster's secret has a line break or another control character in it,"
-                            + " expected one line");
+                    "the cluster secret contains a line break or another control" + " character, expected one line");
         }
     }
 
@@ -80,7 +79,7 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
                                 "enc -aes-256-ecb -pbkdf2 -iter %s -md sha256 -S %s -pass stdin -P"
                                         .formatted(ROUNDS, salt())));
         if (!derived.find()) {
-            throw new IOException("openssl enc has not derived a key");
+            throw new IOException("openssl enc did not print the derived key");
         }
         byte[] key = HexFormat.of().parseHex(signatures.prefix + derived.group(1));
         return "-----BEGIN PRIVATE KEY-----\n"

@@ -33,8 +33,7 @@ public record EtcdBinary(Path path, int minor, int patch) {
             }
         }
         throw new IOException(
-                "the program etcd was not found in PATH; install it (Debian: apt-get install"
-                        + " etcd-server)");
+                "the etcd binary was not found in PATH; install it (Debian: apt-get" + " install etcd-server)");
     }
 
     private static EtcdBinary of(Path program) throws IOException, InterruptedException {
@@ -52,7 +51,7 @@ public record EtcdBinary(Path path, int minor, int patch) {
                 VERSION.matcher(reported.substring(Math.max(0, reported.indexOf(VERSION_OUTPUT))));
         if (!version.find() || Integer.parseInt(version.group(1)) < OLDEST) {
             throw new IOException(
-                    program + " is no etcd 3." + OLDEST + " or later: " + reported.strip());
+                    program + " is not etcd 3." + OLDEST + " or later: " + reported.strip());
         }
         return new EtcdBinary(
                 program, Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));

@@ -52,7 +52,7 @@ final class EtcdLeaderTransfer {
         if (best != null) {
             EtcdResult<Void> moved = cluster.moveLeader(self, best.id(), TIMEOUT);
             LOG.info(
-                    "etcd's leadership goes to {}: {}",
+                    "transferring the etcd leadership to {}: {}",
                     best.name(),
                     moved instanceof EtcdResult.Done ? "done" : moved);
         }

@@ -140,7 +140,7 @@ public final class NodeCertificates {
     public synchronized byte[] keyFor(String purpose) {
         String known = caKey;
         if (known == null) {
-            throw new IllegalStateException("renew() comes first");
+            throw new IllegalStateException("renew() must be called first");
         }
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -304,7 +304,7 @@ public final class NodeCertificates {
         int number = 0;
         for (String name : names) {
             if (!name.matches("(\\*\\.)?[A-Za-z0-9_.:-]+")) {
-                throw new IllegalArgumentException("no host: '" + name + "'");
+                throw new IllegalArgumentException("not a valid host name or address: '" + name + "'");
             }
             text.append(isAddress(name) ? "IP." : "DNS.").append(++number).append(" = ");
             text.append(name).append('\n');

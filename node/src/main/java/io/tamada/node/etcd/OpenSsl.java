@@ -41,8 +41,7 @@ final class OpenSsl {
             process = builder.start();
         } catch (IOException missing) {
             throw new IOException(
-                    "the program openssl is needed to issue certificates and was not found in"
-                            + " PATH; install it (Debian: apt-get install openssl)",
+                    "the openssl binary is needed to issue certificates and was not" + " found in PATH; install it (Debian: apt-get install openssl)",
                     missing);
         }
         try (OutputStream in = process.getOutputStream()) {
@@ -52,7 +51,7 @@ final class OpenSsl {
         }
         if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             PosixKill.SignalResult _ = PosixKill.signal(process.pid(), PosixKill.SIGKILL);
-            throw new IOException("openssl " + command.get(1) + " has not ended by itself");
+            throw new IOException("openssl " + command.get(1) + " timed out and was killed");
         }
         String reported =
                 new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -60,7 +59,7 @@ final class OpenSsl {
             throw new IOException(
                     "openssl "
                             + command.get(1)
-                            + " has failed: "
+                            + " failed: "
                             + reported.strip().replaceAll("\\s+", " "));
         }
         return reported;

@@ -100,7 +100,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         boolean isOurs = supervisor.isWanted() || supervisor.isRunning();
         if (!isOurs && disk != DataState.EMPTY) {
             supervisor.recordError(
-                    "not begun: there are data of a member already, or the disk is unusable");
+                    "etcd was not started: its directory already contains the data of a" + " member, or is unusable");
             return;
         }
         run(address, first);
@@ -153,10 +153,10 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
             data.setAside(proof);
             disk = data.inspect();
             supervisor.clearLastError();
-            LOG.warn("etcd's data were set aside: {}", proof);
+            LOG.warn("the etcd data was moved aside: {}", proof);
             return disk == DataState.EMPTY;
         } catch (IOException failure) {
-            supervisor.recordError("its data cannot be set aside: " + FileFailure.text(failure));
+            supervisor.recordError("the etcd data cannot be moved aside: " + FileFailure.text(failure));
             return false;
         }
     }
@@ -184,7 +184,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
             disk = seen;
             address = self;
             if (running != null && alone) {
-                return "it is to be the only member";
+                return "recover-etcd makes it the only member";
             }
         }
         return running == null || address == null ? null : whyRestart(running, address);
@@ -203,7 +203,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
                 arguments.clientListeners(address, OwnAddresses.all(address.host()));
         String listens = running.argument("listen-client-urls");
         return listens != null && !possible.containsAll(Arrays.asList(listens.split(",", -1)))
-                ? "an address that it listens on has gone"
+                ? "an address that it listens on was removed from this machine"
                 : null;
     }
 
@@ -224,14 +224,14 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
             throw new IOException(settings.directory() + " cannot be used");
         }
         if (seen == DataState.EMPTY && first.isEmpty()) {
-            throw new IOException("there are no data to go on with in " + arguments.data());
+            throw new IOException("cannot resume the etcd member, because there is no data in " + arguments.data());
         }
         if (binary == null) {
             binary = EtcdBinary.find(System.getenv("PATH"));
         }
         String tooNew = seen == DataState.DATA ? version.whyNot(binary) : null;
         if (tooNew != null) {
-            throw new IOException("it is not started: " + tooNew);
+            throw new IOException("etcd was not started: " + tooNew);
         }
         if (certificates != null) {
             boolean _ = certificates.renewFor(address.host());
