@@ -17,9 +17,18 @@ import picocli.CommandLine.Spec;
 /// the end.
 @Command(
         name = "demo",
-        description = {"Run a demonstration cluster on this machine.", "The demo starts etcd, HAProxy, the nodes and a client that writes continuously, so" + " that you can kill the leader and watch the failover. Ctrl-C stops it."},
+        description = {
+            "Run a demonstration cluster on this machine.",
+            "The demo starts etcd, HAProxy, the nodes and a client that writes continuously, so"
+                    + " that you can kill the leader and watch the failover. Ctrl-C stops it."
+        },
         mixinStandardHelpOptions = true,
-        footerHeading = "%nExamples:%n", footer = {"  tamada demo", "  tamada demo --nodes 3 --for 60s --kill-every 20s", "  tamada demo --resize 5"})
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada demo",
+            "  tamada demo --nodes 3 --for 60s --kill-every 20s",
+            "  tamada demo --resize 5"
+        })
 final class DemoCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
@@ -36,17 +45,23 @@ final class DemoCommand implements Callable<Integer> {
             description = "Change the number of nodes of a running demo to N, and exit.")
     private @Nullable Integer resize;
 
-    @Option(names = "--keep", description = "Keep the files of the demo when it stops. Default: remove them.")
+    @Option(
+            names = "--keep",
+            description = "Keep the files of the demo when it stops. Default: remove them.")
     private boolean keep;
 
-    @Option(names = "--pooling", description = "Run PgBouncer on every node, and write through it. Default: off.")
+    @Option(
+            names = "--pooling",
+            description = "Run PgBouncer on every node, and write through it. Default: off.")
     private boolean pooling;
 
     @Option(
             names = "--for",
             paramLabel = "TIME",
             converter = TimeOption.class,
-            description = "Stop after this time, such as 60s or 5m. The exit code is 0 only" + " if the cluster is then healthy. Default: run until Ctrl-C.")
+            description =
+                    "Stop after this time, such as 60s or 5m. The exit code is 0 only"
+                            + " if the cluster is then healthy. Default: run until Ctrl-C.")
     private @Nullable Duration runFor;
 
     @Option(
@@ -67,13 +82,17 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--bin-dir",
             paramLabel = "PATH",
-            description = "Directory of the PostgreSQL binaries. Default: the newest" + " installed version.")
+            description =
+                    "Directory of the PostgreSQL binaries. Default: the newest"
+                            + " installed version.")
     private @Nullable Path postgresBin;
 
     @Option(
             names = "--agent-command",
             hidden = true,
-            description = "Command that runs each agent, with the YAML file as its last" + " argument. Default: tamada agent.")
+            description =
+                    "Command that runs each agent, with the YAML file as its last"
+                            + " argument. Default: tamada agent.")
     private @Nullable String agentCommand;
 
     @Override

@@ -38,8 +38,12 @@ final class ContainerName {
             String name = usable(told);
             if (name == null) {
                 LOG.warn(
-                        "the container has {}, so other nodes address it by the container" + " ID, which changes when the container is recreated; give it a name" + " of letters, digits and hyphens, or set NODE_HOST",
-                        told == null ? "no name" : "the name " + told + ", which is not valid in a URL");
+                        "the container has {}, so other nodes address it by the container"
+                                + " ID, which changes when the container is recreated; give it a name"
+                                + " of letters, digits and hyphens, or set NODE_HOST",
+                        told == null
+                                ? "no name"
+                                : "the name " + told + ", which is not valid in a URL");
                 // The default host name is a prefix of the container ID, which changes when the
                 // container is recreated.
                 String host = Files.readString(Path.of("/etc/hostname")).strip();

@@ -33,7 +33,8 @@ final class EtcdLeaveCheck {
     /// several seconds if other members are unreachable.
     @Nullable String whyNot() {
         if (!(cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>(Members now))) {
-            return "etcd is unreachable because a majority of its voting members is" + " down; start them first";
+            return "etcd is unreachable because a majority of its voting members is"
+                    + " down; start them first";
         }
         boolean hasVote = false;
         int voters = 0;
@@ -63,11 +64,14 @@ final class EtcdLeaveCheck {
             // A reachable learner is promoted before this member is removed.
             return learners > 0
                     ? null
-                    : "this is the only node of the cluster; to shut the cluster down," + " stop the node instead";
+                    : "this is the only node of the cluster; to shut the cluster down,"
+                            + " stop the node instead";
         }
         return present > voters / 2
                 ? null
-                : ("without this node etcd would have no majority, because these" + " voting members are unreachable: %s. Start them, or remove those" + " that are permanently lost with: tamada leave NAME")
+                : ("without this node etcd would have no majority, because these"
+                                + " voting members are unreachable: %s. Start them, or remove those"
+                                + " that are permanently lost with: tamada leave NAME")
                         .formatted(String.join(", ", silent));
     }
 

@@ -43,7 +43,9 @@ final class EtcdMaintenanceLoop implements AutoCloseable {
             try {
                 done = isOurs() ? upkeep.step() : null;
             } catch (RuntimeException bug) {
-                LOG.error("reclaiming space in etcd failed because of a bug; it will be retried", bug);
+                LOG.error(
+                        "reclaiming space in etcd failed because of a bug; it will be retried",
+                        bug);
             }
             try {
                 Thread.sleep(done == null ? INTERVAL : CONTINUE_DELAY);

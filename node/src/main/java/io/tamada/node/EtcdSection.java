@@ -15,7 +15,9 @@ import java.util.Map;
 record EtcdSection(AgentSettings agent, NodeDirectory place, EtcdEndpoints.EtcdTlsFiles tls)
         implements ConfigurationWriter.ConfigurationTarget {
 
-    private static final String HEAD = "# The agent rewrites this file whenever the etcd members change." + " Do not edit it.\n";
+    private static final String HEAD =
+            "# The agent rewrites this file whenever the etcd members change."
+                    + " Do not edit it.\n";
 
     @Override
     public AgentSettings write(String host, List<HostPort> etcd) throws IOException {

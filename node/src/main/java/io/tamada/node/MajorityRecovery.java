@@ -52,11 +52,15 @@ final class MajorityRecovery {
     ///     has a longer log.
     OperatorRequest.OperatorResponse standAlone(boolean forced) throws InterruptedException {
         if (cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>) {
-            return refused("etcd is responding, so a majority of its voting members is running" + " and no recovery is needed");
+            return refused(
+                    "etcd is responding, so a majority of its voting members is running"
+                            + " and no recovery is needed");
         }
         if (!(files.read() instanceof NodeFiles.StoredCluster.Known(KnownCluster known))
                 || known.clusterId() == 0) {
-            return refused("this node has no record of an etcd cluster; run the command on" + " another node");
+            return refused(
+                    "this node has no record of an etcd cluster; run the command on"
+                            + " another node");
         }
         List<EtcdMember> voters =
                 known.members().stream().filter(member -> !member.learner()).toList();
@@ -77,7 +81,8 @@ final class MajorityRecovery {
                             .toList();
             if (!running.isEmpty()) {
                 return refused(
-                        "this node is an etcd learner, and a voting member is still" + " running; run the command on: "
+                        "this node is an etcd learner, and a voting member is still"
+                                + " running; run the command on: "
                                 + names(running));
             }
         }
@@ -86,7 +91,9 @@ final class MajorityRecovery {
             return refused(against);
         }
         if (!standAlone.alone(own.learner())) {
-            return refused("this node is not supposed to run an etcd member; see its log for" + " the reason");
+            return refused(
+                    "this node is not supposed to run an etcd member; see its log for"
+                            + " the reason");
         }
         long end = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
         while (System.nanoTime() < end) {
@@ -100,7 +107,9 @@ final class MajorityRecovery {
             }
             Thread.sleep(POLL_INTERVAL);
         }
-        return refused("etcd did not start as a single member in time; see the node's log" + " for the reason");
+        return refused(
+                "etcd did not start as a single member in time; see the node's log"
+                        + " for the reason");
     }
 
     /// etcd removes the other voters, but keeps any learner that is listed in its last snapshot.
@@ -126,13 +135,15 @@ final class MajorityRecovery {
                 alive.add(voter);
                 if (ours != null && theirs.raftIndex() > ours.raftIndex()) {
                     return names.apply(voter)
-                            + " is also running and has newer etcd data than this node; run the" + " command there";
+                            + " is also running and has newer etcd data than this node; run the"
+                            + " command there";
                 }
             }
         }
         return alive.size() + 1 > voters.size() / 2
                 ? names(alive)
-                        + " and this node form a majority, so etcd recovers automatically as" + " soon as they can reach each other"
+                        + " and this node form a majority, so etcd recovers automatically as"
+                        + " soon as they can reach each other"
                 : null;
     }
 

@@ -295,7 +295,10 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             mark.check(membershipStatus.latest(), snapshot());
             return pause;
         } catch (RuntimeException bug) {
-            LOG.error("a cycle of the membership loop failed because of a bug; the loop" + " continues", bug);
+            LOG.error(
+                    "a cycle of the membership loop failed because of a bug; the loop"
+                            + " continues",
+                    bug);
             return DELAY_AFTER_BUG;
         }
     }
@@ -379,7 +382,9 @@ final class ManagedEtcdNode implements NodeServices, AutoCloseable {
             waker.wake();
             Thread.sleep(LEAVING_CYCLE_INTERVAL);
         }
-        LOG.warn("the other nodes did not remove this node in time; its request to" + " leave is recorded, so they will remove it later");
+        LOG.warn(
+                "the other nodes did not remove this node in time; its request to"
+                        + " leave is recorded, so they will remove it later");
         return false;
     }
 

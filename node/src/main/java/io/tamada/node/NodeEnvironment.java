@@ -113,7 +113,7 @@ final class NodeEnvironment {
                                 farApart ? NewCluster.FAR_APART_TTL : NewCluster.DEFAULT_TTL,
                                 NewCluster.MIN_TTL,
                                 NewCluster.MAX_TTL,
-                                "the seconds after which a dead leader is replaced"),
+                                "the number of seconds after which a failed leader is replaced"),
                 switch (variables.choice(
                         "SYNCHRONOUS_MODE", "false", "false", "true", "strict", "quorum")) {
                     case "true" -> SyncPreset.ON;
@@ -127,7 +127,10 @@ final class NodeEnvironment {
     /// Rejects an option that would have no effect with an external etcd.
     private void needsOwnEtcd(String name, boolean wanted) {
         if (wanted) {
-            variables.wrong(name, "true beside ETCD_HOSTS", "nodes with an etcd of their own");
+            variables.wrong(
+                    name,
+                    "true together with ETCD_HOSTS",
+                    "false, because this option requires managed etcd");
         }
     }
 
@@ -196,7 +199,7 @@ final class NodeEnvironment {
                         variables.matching(
                                 "RESTAPI_USERNAME",
                                 "[^\\s\\p{Cntrl}:]+",
-                                "a user name without blanks, line ends and colons"),
+                                "a user name without spaces, line breaks or colons"),
                         "tamada"),
                 api == null ? cluster.derived("restapi") : api);
     }
@@ -251,7 +254,7 @@ final class NodeEnvironment {
                                 DEFAULT_FOUNDERS,
                                 1,
                                 MAX_FOUNDERS,
-                                "how many nodes have to be there before a new cluster begins"),
+                                "the number of nodes that must be present to bootstrap a new cluster"),
                 variables.duration("REMOVE_SILENT_AFTER", MembershipSettings.DEFAULT_REMOVAL_DELAY),
                 !variables.flag("MEMBERSHIP_DRY_RUN", false));
     }

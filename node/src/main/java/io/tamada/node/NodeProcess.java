@@ -114,7 +114,8 @@ public final class NodeProcess {
     /// container does not bring back a node that has left its cluster.
     private static int idle(Logger log, OperatorRequest leave) throws InterruptedException {
         log.warn(
-                "this node has left its cluster and stays idle; to rejoin, delete" + " {} and restart the node",
+                "this node has left its cluster and stays idle; to rejoin, delete"
+                        + " {} and restart the node",
                 leave.file());
         CountDownLatch told = new CountDownLatch(1);
         Signals.onStop(told::countDown);
@@ -147,7 +148,10 @@ public final class NodeProcess {
             AgentRunner runner)
             throws IOException, InterruptedException {
         Logger log = LoggerFactory.getLogger(NodeProcess.class);
-        log.info("this node is {}, with the node ID {}", parts.agent().name(), parts.files().identity());
+        log.info(
+                "this node is {}, with the node ID {}",
+                parts.agent().name(),
+                parts.files().identity());
         OperatorRequest leave = OperatorRequest.leave(parts.settings().places().volume());
         if (leave.isDone()) {
             return idle(log, leave);

@@ -13,7 +13,7 @@ final class PatroniFile {
 
     private static final String HEAD =
             """
-            # Written by `tamada node` from environment variables, at startup and when addresses change.
+            # Written by `tamada node` from environment variables, at startup and after address changes.
             # Changes to this file are lost. PATRONI_* environment variables override it.
             """;
 

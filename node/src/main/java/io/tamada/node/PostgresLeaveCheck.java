@@ -31,6 +31,8 @@ final class PostgresLeaveCheck {
                 return null;
             }
         }
-        return "no other member can become the leader at the moment, so the" + " cluster would lose its data with this node; run `tamada list` to" + " check the other members";
+        return "no other member can become the leader at the moment, so the"
+                + " cluster would lose its data with this node; run `tamada list` to"
+                + " check the other members";
     }
 }

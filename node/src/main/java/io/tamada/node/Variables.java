@@ -53,7 +53,10 @@ final class Variables {
         try {
             String read = TextFile.read(Path.of(file)).stripTrailing();
             if (read.isEmpty()) {
-                wrong(name + FILE_SUFFIX, file + ", which is empty", "a file that contains the value");
+                wrong(
+                        name + FILE_SUFFIX,
+                        file + ", which is empty",
+                        "a file that contains the value");
             }
             return read.isEmpty() ? null : read;
         } catch (IOException | IllegalArgumentException unreadable) {
@@ -149,10 +152,7 @@ final class Variables {
         String value = text(name);
         Duration time = value == null ? absent : Durations.parse(value);
         if (time == null || !time.isPositive()) {
-            wrong(
-                    name,
-                    SafeText.text(String.valueOf(value)),
-                    "a duration such as 90min, 3h or 2d");
+            wrong(name, SafeText.text(String.valueOf(value)), "a duration such as 90min, 3h or 2d");
             return absent;
         }
         return time;
@@ -197,7 +197,8 @@ final class Variables {
             wrong(
                     name,
                     SafeText.text(value),
-                    "an absolute path" + (unclean ? " without surrounding spaces or line breaks" : ""));
+                    "an absolute path"
+                            + (unclean ? " without surrounding spaces or line breaks" : ""));
             return Path.of(absent);
         }
         return Path.of(value);

@@ -50,7 +50,9 @@ final class VolumeFiles implements NodeFiles {
                 return new NodeId(known.strip());
             } catch (IllegalArgumentException torn) {
                 throw new IOException(
-                        file + " does not contain a valid node ID; restore it, or start on an" + " empty volume",
+                        file
+                                + " does not contain a valid node ID; restore it, or start on an"
+                                + " empty volume",
                         torn);
             }
         }

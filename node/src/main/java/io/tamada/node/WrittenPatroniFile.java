@@ -69,7 +69,8 @@ final class WrittenPatroniFile implements ConfigurationWriter.ConfigurationTarge
             case SettingsResult.Loaded(AgentSettings loaded, _) -> loaded;
             case SettingsResult.Refused(var errors, _) ->
                     throw new IllegalStateException(
-                            "the generated configuration file is invalid: " + String.join("; ", errors));
+                            "the generated configuration file is invalid: "
+                                    + String.join("; ", errors));
         };
     }
 }

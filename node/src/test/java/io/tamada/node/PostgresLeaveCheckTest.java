@@ -49,7 +49,7 @@ class PostgresLeaveCheckTest {
                                 view("node1", null, node2(MemberState.CREATING_REPLICA)),
                                 SELF,
                                 false))
-                .contains("no other member could lead");
+                .contains("no other member can become the leader");
         assertThat(
                         PostgresLeaveCheck.whyNot(
                                 view("node1", null, node2(MemberState.RUNNING)), SELF, false))

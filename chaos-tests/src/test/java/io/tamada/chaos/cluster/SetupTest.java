@@ -3,6 +3,7 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.core.decision.RuleId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,8 +52,15 @@ class SetupTest {
         SetupNodes.Result first =
                 nodes.first("--pooling --tls-name first.test --superuser-password @@home");
         assertThat(first.output())
-                .contains("a failover can lose")
-                .doesNotContain("an operation is running", "@@home");
+                .containsSubsequence(
+                        "Checking this machine ... done",
+                        "Starting etcd ... done",
+                        "Initializing PostgreSQL ...",
+                        "Waiting until db1 is the leader ... done",
+                        "db1 is ready after",
+                        "Replication is asynchronous, so a failover can lose",
+                        "synchronous_mode=true")
+                .doesNotContain("INFO:", RuleId.OPERATION_RUNNING.message(), "@@home");
         createApplication(first, "@@home");
         nodes.run(psql("first.test", 1, nodes.postgres) + " && " + psql("db1", 1, nodes.postgres));
         assertThat(Files.getPosixFilePermissions(ca)).contains(PosixFilePermission.OTHERS_READ);
@@ -98,6 +106,28 @@ class SetupTest {
                             .formatted(ca, nodes.api, node));
         }
         assertThat(Processes.postmaster(nodes.data(1))).isEqualTo(postmaster);
+    }
+
+    @Test
+    void aSynchronousClusterAcceptsWritesAloneAndThenWaitsForItsStandby() {
+        SetupNodes.Result first = nodes.first("--synchronous on --superuser-password chosen");
+        assertThat(first.output())
+                .contains("Replication is synchronous:", "synchronous_mode=false");
+        assertThat(nodes.run("tamada show-config -c db1.yml").output())
+                .contains("synchronous_mode: true");
+        createApplication(first, "chosen");
+
+        SetupNodes.Result second = nodes.run(first.lastLine() + " chosen" + nodes.own(2));
+        assertThat(second.output())
+                .containsSubsequence(
+                        "Checking this machine and the cluster ... done",
+                        "Connecting to etcd ...",
+                        "Cloning from db1 ...",
+                        "Waiting until db2 is streaming ... done",
+                        "db2 is ready after",
+                        "Replication is synchronous:");
+        nodes.await(
+                psql("db1", 1, nodes.postgres, "SHOW synchronous_standby_names") + " | grep db2");
     }
 
     private void connectWithJdbc() throws SQLException {

@@ -66,10 +66,13 @@ public final class Demo {
         try {
             Path demo = ResizeRequest.give(nodes, DemoDirectory.base(System.getenv("TMPDIR")));
             if (demo == null) {
-                System.err.println("tamada demo: no demo is running on this machine; to start one," + " run: tamada demo --nodes 1");
+                System.err.println(
+                        "tamada demo: no demo is running on this machine; to start one,"
+                                + " run: tamada demo --nodes 1");
                 return DemoRun.BROKEN;
             }
-            System.out.println("The demo in " + demo + " will be resized to " + nodes + " node(s).");
+            System.out.println(
+                    "The demo in " + demo + " will be resized to " + nodes + " node(s).");
             return DemoRun.HEALTHY;
         } catch (IOException unwritable) {
             System.err.println("tamada demo: " + unwritable);
@@ -118,7 +121,8 @@ public final class Demo {
         int ours = arguments.lastIndexOf("demo");
         if (self.command().isEmpty() || ours < 0) {
             throw new DemoFailure(
-                    "cannot determine the command that starts an agent; run the demo" + " with: ./tamada demo");
+                    "cannot determine the command that starts an agent; run the demo"
+                            + " with: ./tamada demo");
         }
         var command = new ArrayList<String>();
         command.add(self.command().get());

@@ -64,7 +64,9 @@ sealed interface DemoAccount {
                     lookup.lookupPrincipalByName(USER), lookup.lookupPrincipalByGroupName(USER));
         } catch (UserPrincipalNotFoundException _) {
             throw new DemoFailure(
-                    "running as root, and there is no user 'postgres' to run the" + " cluster as; install PostgreSQL's server package or run the demo" + " as an ordinary user");
+                    "running as root, and there is no user 'postgres' to run the"
+                            + " cluster as; install PostgreSQL's server package or run the demo"
+                            + " as an ordinary user");
         } catch (IOException unreadable) {
             throw new DemoFailure("cannot look up user 'postgres': " + unreadable, unreadable);
         }

@@ -57,7 +57,8 @@ final class DemoBinaries {
             }
         }
         throw new DemoFailure(
-                ("no PostgreSQL server %d or later found; install one with `apt-get" + " install postgresql`,")
+                ("no PostgreSQL server %d or later found; install one with `apt-get"
+                                        + " install postgresql`,")
                                 .formatted(OLDEST_POSTGRES)
                         + " or specify its directory with --bin-dir");
     }

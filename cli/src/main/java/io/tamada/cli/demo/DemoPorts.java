@@ -111,7 +111,8 @@ record DemoPorts(
                     || !free.test(chosen)) {
                 chosen++;
                 if (chosen > HIGHEST) {
-                    throw new DemoFailure("found no free port for " + what + " at or above " + port);
+                    throw new DemoFailure(
+                            "found no free port for " + what + " at or above " + port);
                 }
             }
             taken.add(chosen);

@@ -194,7 +194,8 @@ final class DemoRun {
                 streaming
                         ? "The cluster is healthy: one primary, %d streaming standby(s)."
                                 .formatted(cluster.nodes().size() - 1)
-                        : ("The cluster is NOT healthy: expected one primary and %d streaming" + " standby(s).")
+                        : ("The cluster is NOT healthy: expected one primary and %d streaming"
+                                        + " standby(s).")
                                 .formatted(cluster.nodes().size() - 1));
         return streaming && sound ? HEALTHY : BROKEN;
     }
@@ -293,7 +294,8 @@ final class DemoRun {
             leaderLostNanos = System.nanoTime();
         }
         screen.print(
-                "%s  %s is down%s".formatted(DemoClock.now(), node.name(), led ? "; it was the leader" : ""));
+                "%s  %s is down%s"
+                        .formatted(DemoClock.now(), node.name(), led ? "; it was the leader" : ""));
     }
 
     private void revive(Duration after) throws DemoFailure {
@@ -328,7 +330,8 @@ final class DemoRun {
             block.add(status);
             if (keyboard.isThere()) {
                 block.add(
-                        "  k kill the leader   r restart killed nodes   + add a node   -" + " remove a node   q quit");
+                        "  k kill the leader   r restart killed nodes   + add a node   -"
+                                + " remove a node   q quit");
             }
             if (System.nanoTime() - remarkedNanos >= REMARK.toNanos()) {
                 remarkedNanos = System.nanoTime();
@@ -451,7 +454,8 @@ final class DemoRun {
         }
         if (!stopped) {
             screen.print(
-                    "Some processes could not be stopped. Their working directories are" + " under "
+                    "Some processes could not be stopped. Their working directories are"
+                            + " under "
                             + directory.root()
                             + ", which is kept.");
             return BROKEN;

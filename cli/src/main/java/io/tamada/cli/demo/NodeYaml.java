@@ -43,8 +43,8 @@ record NodeYaml(
         bootstrap:
           # Read once, by the node that creates the cluster, and then stored in etcd.
           dcs:
-            # The leader must renew its lease within ttl seconds, or another node takes over. A failed
-            # node is detected within this time, and a crash of PostgreSQL immediately.
+            # The leader must renew its lease within ttl seconds, or another node takes over.
+            # A failed node is detected within this time, and a crash of PostgreSQL immediately.
             ttl: %11$d
             loop_wait: %12$d
             retry_timeout: %13$d

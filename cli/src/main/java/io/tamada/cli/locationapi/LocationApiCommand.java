@@ -17,17 +17,33 @@ import picocli.CommandLine.Option;
 /// Runs a location API in the foreground.
 @Command(
         name = "location-api",
-        description = {"Run a small node discovery API for demonstrations and tests.", "GET /apps/location/NAME lists the addresses of the nodes. PUT /lie/KIND injects a" + " fault into later responses. KIND is one of empty, partial, stale, html," + " failure, error_inside, slow, wrong_name, duplicates, moved and torn, or none" + " to remove the fault."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada location-api --app main --resolve node", "  tamada location-api --app main --hosts 192.0.2.11,192.0.2.12"})
+        description = {
+            "Run a small node discovery API for demonstrations and tests.",
+            "GET /apps/location/NAME lists the addresses of the nodes. PUT /lie/KIND injects a"
+                    + " fault into later responses. KIND is one of empty, partial, stale, html,"
+                    + " failure, error_inside, slow, wrong_name, duplicates, moved and torn, or none"
+                    + " to remove the fault."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada location-api --app main --resolve node",
+            "  tamada location-api --app main --hosts 192.0.2.11,192.0.2.12"
+        })
 public final class LocationApiCommand implements Callable<Integer> {
 
     private static final int FAILED = 1;
     private static final int MAX_PORT = 65_535;
 
-    @Option(names = "--app", required = true, description = "Name of the application, as in APP_NAME of the nodes. Required.")
+    @Option(
+            names = "--app",
+            required = true,
+            description = "Name of the application, as in APP_NAME of the nodes. Required.")
     private String application = "";
 
-    @Option(names = "--port", defaultValue = "8080", description = "Port to listen on. Default: 8080.")
+    @Option(
+            names = "--port",
+            defaultValue = "8080",
+            description = "Port to listen on. Default: 8080.")
     private int port;
 
     @ArgGroup(multiplicity = "1")
@@ -36,10 +52,17 @@ public final class LocationApiCommand implements Callable<Integer> {
     static final class Where {
         @Option(
                 names = "--resolve",
-                description = "DNS name that resolves to the addresses of the nodes, such as a" + " Compose service name. Either this option or --hosts is required.")
+                description =
+                        "DNS name that resolves to the addresses of the nodes, such as a"
+                                + " Compose service name. Either this option or --hosts is required.")
         private @Nullable String name;
 
-        @Option(names = "--hosts", split = ",", description = "Hosts of the nodes, separated by commas. Either this option or" + " --resolve is required.")
+        @Option(
+                names = "--hosts",
+                split = ",",
+                description =
+                        "Hosts of the nodes, separated by commas. Either this option or"
+                                + " --resolve is required.")
         private @Nullable List<String> hosts;
 
         Supplier<List<String>> supplier() {
@@ -80,7 +103,11 @@ public final class LocationApiCommand implements Callable<Integer> {
                         where.supplier(),
                         InstantSource.system())) {
             System.out.println(
-                    "Serving the node addresses of " + application + " on port " + api.port() + " at /apps/location/");
+                    "Serving the node addresses of "
+                            + application
+                            + " on port "
+                            + api.port()
+                            + " at /apps/location/");
             Thread.currentThread().join();
             return 0;
         } catch (IOException taken) {

@@ -76,7 +76,8 @@ final class AgentSwap {
                     1,
                     health.status() == 0
                             ? "the agent is not responding: " + health.text()
-                            : "PostgreSQL is not running on this node; run `tamada why` to see" + " what the agent is doing");
+                            : "PostgreSQL is not running on this node; run `tamada why` to see"
+                                    + " what the agent is doing");
         }
         try (FileChannel taken = mark.take()) {
             if (taken == null) {
@@ -93,7 +94,8 @@ final class AgentSwap {
                         .allMatch(name -> metric(name) == 0)) {
             throw new CommandException(
                     1,
-                    "neither the guard nor a watchdog would fence this primary if the" + " new agent failed to start; switch over first");
+                    "neither the guard nor a watchdog would fence this primary if the"
+                            + " new agent failed to start; switch over first");
         }
         Thread onInterrupt = new Thread(() -> closeAtExit(lease));
         Runtime.getRuntime().addShutdownHook(onInterrupt);
@@ -130,7 +132,8 @@ final class AgentSwap {
             throw new CommandException(1, "the agent did not exit; see its log for the reason");
         }
         await(
-                "the agent has exited, but the new agent is not responding; see its" + " log for the reason",
+                "the agent has exited, but the new agent is not responding; see its"
+                        + " log for the reason",
                 () -> api.get(self, "/health").isSuccess());
         if (PostmasterPid.holder(data) != postmaster) {
             throw new CommandException(

@@ -10,8 +10,15 @@ import picocli.CommandLine.Parameters;
 /// Removes a node from its cluster permanently.
 @Command(
         name = "leave",
-        description = {"Remove a node from the cluster permanently.", "Its etcd member and its replication slot are removed too. Without NAME, the node" + " of this machine steps down and stops; in a container, run the command with" + " docker exec. With NAME, a node that is stopped or lost is removed; run the" + " command on any other node."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada leave", "  tamada leave db2"})
+        description = {
+            "Remove a node from the cluster permanently.",
+            "Its etcd member and its replication slot are removed too. Without NAME, the node"
+                    + " of this machine steps down and stops; in a container, run the command with"
+                    + " docker exec. With NAME, a node that is stopped or lost is removed; run the"
+                    + " command on any other node."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada leave", "  tamada leave db2"})
 public final class LeaveCommand extends DcsCommand {
 
     private static final int NAME_LIMIT = 255;

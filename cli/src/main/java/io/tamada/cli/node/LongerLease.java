@@ -63,7 +63,8 @@ final class LongerLease implements AutoCloseable {
         } catch (CommandException failure) {
             throw new CommandException(
                     1,
-                    ("%s; the cluster keeps the increased ttl and retry_timeout until" + " you run: tamada edit-config -s ttl=%d -s retry_timeout=%d")
+                    ("%s; the cluster keeps the increased ttl and retry_timeout until"
+                                    + " you run: tamada edit-config -s ttl=%d -s retry_timeout=%d")
                             .formatted(
                                     failure.getMessage(),
                                     usual.ttl().toSeconds(),
@@ -87,7 +88,8 @@ final class LongerLease implements AutoCloseable {
         ControlStore.StoredConfig stored = DcsOptions.read(store, scope).seen().config();
         ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
         if (stored == null || config == null) {
-            throw new CommandException(1, "etcd has no dynamic configuration for the cluster " + scope);
+            throw new CommandException(
+                    1, "etcd has no dynamic configuration for the cluster " + scope);
         }
         edit.accept(config);
         var author =

@@ -87,7 +87,9 @@ final class MemberRemoval {
                     : new CommandException(
                             1,
                             failure.getMessage()
-                                    + "\nA node can be removed only while a majority of the voting etcd" + " members is running. If the nodes manage etcd and that majority is" + " permanently lost, run tamada recover-etcd first.");
+                                    + "\nA node can be removed only while a majority of the voting etcd"
+                                    + " members is running. If the nodes manage etcd and that majority is"
+                                    + " permanently lost, run tamada recover-etcd first.");
         }
     }
 

@@ -8,8 +8,17 @@ import picocli.CommandLine.Command;
 /// Runs a node with managed etcd in the foreground.
 @Command(
         name = "node",
-        description = {"Run a node with managed etcd in the foreground, as in a container.", "The node consists of the agent, its etcd member and node discovery. All settings" + " come from environment variables. POSTGRES_SUPERUSER_PASSWORD and" + " POSTGRES_REPLICATION_PASSWORD are required. APP_NAME names the cluster. Set" + " LOCATIONS, LOCATION_DNS or LOCATION_API_URLS to find the other nodes;" + " otherwise the node queries the public location API of Flux. All variables" + " are described in docs/reference/variables.md."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada node"})
+        description = {
+            "Run a node with managed etcd in the foreground, as in a container.",
+            "The node consists of the agent, its etcd member and node discovery. All settings"
+                    + " come from environment variables. POSTGRES_SUPERUSER_PASSWORD and"
+                    + " POSTGRES_REPLICATION_PASSWORD are required. APP_NAME names the cluster. Set"
+                    + " LOCATIONS, LOCATION_DNS or LOCATION_API_URLS to find the other nodes;"
+                    + " otherwise the node queries the public location API of Flux. All variables"
+                    + " are described in docs/reference/variables.md."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada node"})
 public final class NodeCommand implements Callable<Integer> {
 
     @Override

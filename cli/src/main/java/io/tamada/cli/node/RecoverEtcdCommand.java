@@ -18,19 +18,31 @@ import picocli.CommandLine.Option;
 /// Recovers etcd after a majority of its voting members is permanently lost.
 @Command(
         name = "recover-etcd",
-        description = {"Recover etcd after a majority of its members is permanently lost.", "etcd restarts with this node as its only member. Run the command on one remaining" + " node; in a container, use docker exec --interactive --tty. Power off the" + " missing nodes first: a node that is only unreachable would cause a split" + " brain."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada recover-etcd", "  tamada recover-etcd --yes"})
+        description = {
+            "Recover etcd after a majority of its members is permanently lost.",
+            "etcd restarts with this node as its only member. Run the command on one remaining"
+                    + " node; in a container, use docker exec --interactive --tty. Power off the"
+                    + " missing nodes first: a node that is only unreachable would cause a split"
+                    + " brain."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada recover-etcd", "  tamada recover-etcd --yes"})
 public final class RecoverEtcdCommand implements Callable<Integer> {
 
     @Option(
             names = "--yes",
-            description = "Do not prompt for confirmation. All safety checks still apply." + " Default: prompt.")
+            description =
+                    "Do not prompt for confirmation. All safety checks still apply."
+                            + " Default: prompt.")
     private boolean yes;
 
     @Option(
             names = "--force",
             description =
-                    "Do not prompt for confirmation, and skip two safety checks:" + " recover even if the running voting members could form a majority," + " or if one of them has newer etcd data. To skip only the prompt," + " use --yes. Default: off.")
+                    "Do not prompt for confirmation, and skip two safety checks:"
+                            + " recover even if the running voting members could form a majority,"
+                            + " or if one of them has newer etcd data. To skip only the prompt,"
+                            + " use --yes. Default: off.")
     private boolean force;
 
     @Mixin private DcsOptions options = new DcsOptions();
@@ -58,7 +70,9 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
             request.forget();
             if (answer == null) {
                 System.err.println(
-                        "the node in " + volume + " did not respond; check that it is running, and see its log");
+                        "the node in "
+                                + volume
+                                + " did not respond; check that it is running, and see its log");
                 return 1;
             }
             (answer.done() ? System.out : System.err).println(answer.message());
@@ -71,7 +85,8 @@ public final class RecoverEtcdCommand implements Callable<Integer> {
 
     private static boolean isSure() throws IOException {
         System.out.print(
-                "etcd will restart with this node as its only member. Are the other" + " voting etcd members powered off or permanently lost? [y/N]: ");
+                "etcd will restart with this node as its only member. Are the other"
+                        + " voting etcd members powered off or permanently lost? [y/N]: ");
         System.out.flush();
         String line =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))

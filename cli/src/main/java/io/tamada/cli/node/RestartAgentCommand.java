@@ -22,14 +22,21 @@ import picocli.CommandLine.Option;
 /// Restarts the agent of this machine, for example after an upgrade.
 @Command(
         name = "restart-agent",
-        description = {"Restart the agent of this machine without restarting PostgreSQL.", "Use this command after an upgrade of Tamada. Client connections stay open, also" + " those through a proxy."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada restart-agent"})
+        description = {
+            "Restart the agent of this machine without restarting PostgreSQL.",
+            "Use this command after an upgrade of Tamada. Client connections stay open, also"
+                    + " those through a proxy."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada restart-agent"})
 public final class RestartAgentCommand extends DcsCommand {
 
     @Option(
             names = "--supervised",
             description =
-                    "Confirm that a supervisor other than systemd or tamada-init" + " restarts the agent when it exits. Default: require one of these" + " two.")
+                    "Confirm that a supervisor other than systemd or tamada-init"
+                            + " restarts the agent when it exits. Default: require one of these"
+                            + " two.")
     private boolean supervised;
 
     @Override
@@ -47,7 +54,9 @@ public final class RestartAgentCommand extends DcsCommand {
             if (!supervised && !comesBack(agent)) {
                 throw new CommandException(
                         1,
-                        ("nothing would restart the agent (pid %d) after it exits; run it in" + " a systemd unit with Restart=always, or use --supervised if" + " another supervisor restarts it")
+                        ("nothing would restart the agent (pid %d) after it exits; run it in"
+                                        + " a systemd unit with Restart=always, or use --supervised if"
+                                        + " another supervisor restarts it")
                                 .formatted(agent.pid()));
             }
             // The kernel lets only processes of one user share a port.

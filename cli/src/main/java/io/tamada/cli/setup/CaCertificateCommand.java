@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ca-certificate",
         description = "Print the CA certificate that clients need for sslmode=verify-full.",
-        footerHeading = "%nExamples:%n", footer = {"  tamada ca-certificate", "  tamada ca-certificate --publish"})
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada ca-certificate", "  tamada ca-certificate --publish"})
 public final class CaCertificateCommand extends DcsCommand {
 
     private static final String NEW_SECRET_VARIABLE = "TAMADA_NEW_SECRET";
@@ -28,13 +29,18 @@ public final class CaCertificateCommand extends DcsCommand {
     @Option(
             names = "--new-secret",
             description =
-                    "Also print the CA certificate that the cluster will have after its" + " secret is changed. The new secret is read from" + " $TAMADA_NEW_SECRET, or from a prompt. Default: print only the" + " current CA certificate.")
+                    "Also print the CA certificate that the cluster will have after its"
+                            + " secret is changed. The new secret is read from"
+                            + " $TAMADA_NEW_SECRET, or from a prompt. Default: print only the"
+                            + " current CA certificate.")
     private boolean newSecret;
 
     @Option(
             names = "--publish",
             description =
-                    "Instead of printing, write the copy that every user of this" + " machine can read: NAME-ca.pem next to the configuration file" + " NAME.yml. Default: print the certificate.")
+                    "Instead of printing, write the copy that every user of this"
+                            + " machine can read: NAME-ca.pem next to the configuration file"
+                            + " NAME.yml. Default: print the certificate.")
     private boolean publish;
 
     @Override

@@ -2,7 +2,6 @@ package io.tamada.cli.setup;
 
 import io.tamada.command.ShellWord;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.NewCluster;
 import io.tamada.core.net.HostPort;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -35,17 +34,13 @@ record ClosingText(
                                 ShellWord.of(ca())));
         lines.add("");
         lines.addAll(connecting());
-        if (plan.synchronous() == NewCluster.SyncPreset.OFF) {
-            lines.add("");
-            lines.add(
-                    "Replication is asynchronous, so a failover can lose the most recent commits.");
-            lines.add("To make commits wait for a standby:");
-            lines.add("  " + service.command("edit-config -s synchronous_mode=true"));
-        }
+        lines.add("");
+        lines.addAll(ReplicationNotice.lines(plan.synchronous(), service));
         if (plan.takesOver()) {
             lines.add("");
             lines.add(
-                    "PostgreSQL must be restarted once before another node can join. At" + " a convenient time, run:");
+                    "PostgreSQL must be restarted once before another node can join. At"
+                            + " a convenient time, run:");
             lines.add("  " + service.command("restart --member " + plan.name() + " --force"));
         }
         JoinLine join = new JoinLine(settings, service, /* showsPasswords= */ false);
@@ -53,7 +48,9 @@ record ClosingText(
         lines.add("A cluster of three nodes tolerates the failure of one node.");
         lines.addAll(join.requirements());
         lines.add(
-                ("To add a node, run the following command on the new machine. Keep" + " it private, because it\ncontains the cluster secret. `%s` prints" + " it again.")
+                ("To add a node, run the following command on the new machine. Keep"
+                                + " it private, because it\ncontains the cluster secret. `%s` prints"
+                                + " it again.")
                         .formatted(service.command("join-command")));
         lines.add("  " + join.text());
         return lines;

@@ -159,7 +159,9 @@ final class FromPatroni {
         String more = unitSettings(service, settings, user, !variables.isEmpty());
         if (service.unit() != null && !more.isEmpty()) {
             Path place = service.dropIn("patroni", more);
-            out.accept("Wrote %s with the settings that %s takes over from Patroni's service.".formatted(place, service.unit()));
+            out.accept(
+                    "Wrote %s with the settings that %s takes over from Patroni's service."
+                            .formatted(place, service.unit()));
         }
     }
 

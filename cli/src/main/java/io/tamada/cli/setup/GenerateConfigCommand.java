@@ -24,8 +24,16 @@ import picocli.CommandLine.Parameters;
 /// Writes an initial configuration file.
 @Command(
         name = "generate-config",
-        description = {"Generate a configuration file for a running server, or a sample.", "The server must run on this machine. The values of PATRONI_* environment variables" + " are included in the file."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada generate-config --sample /etc/tamada/tamada.yml", "  tamada generate-config --dsn postgresql://postgres@localhost db1.yml"})
+        description = {
+            "Generate a configuration file for a running server, or a sample.",
+            "The server must run on this machine. The values of PATRONI_* environment variables"
+                    + " are included in the file."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada generate-config --sample /etc/tamada/tamada.yml",
+            "  tamada generate-config --dsn postgresql://postgres@localhost db1.yml"
+        })
 public final class GenerateConfigCommand extends OperatorCommand {
 
     private static final String ALPHABET =
@@ -34,14 +42,18 @@ public final class GenerateConfigCommand extends OperatorCommand {
 
     @Option(
             names = {"--sample"},
-            description = "Generate a sample for a new cluster, without connecting to a" + " server. Default: read the settings of the running server.")
+            description =
+                    "Generate a sample for a new cluster, without connecting to a"
+                            + " server. Default: read the settings of the running server.")
     private boolean sample;
 
     @Option(
             names = {"--dsn"},
             paramLabel = "DSN",
             description =
-                    "Connection string with which a superuser connects to the server." + " Default: PGHOST, PGPORT, PGUSER and the other libpq environment" + " variables.")
+                    "Connection string with which a superuser connects to the server."
+                            + " Default: PGHOST, PGPORT, PGUSER and the other libpq environment"
+                            + " variables.")
     private @Nullable String dsn;
 
     @Parameters(
@@ -52,7 +64,9 @@ public final class GenerateConfigCommand extends OperatorCommand {
 
     @Option(
             names = {"--force"},
-            description = "Replace FILE if it exists. The passwords in it are lost. Default:" + " refuse to replace a file.")
+            description =
+                    "Replace FILE if it exists. The passwords in it are lost. Default:"
+                            + " refuse to replace a file.")
     private boolean force;
 
     private final SecureRandom random = new SecureRandom();
@@ -103,11 +117,16 @@ public final class GenerateConfigCommand extends OperatorCommand {
             case RunningServer.ServerFacts facts -> {
                 notes.add(
                         facts.replicationRole() == null
-                                ? "To do: no role has the REPLICATION attribute. Create the role" + " replicator with the password below: CREATE ROLE replicator" + " REPLICATION LOGIN"
+                                ? "To do: no role has the REPLICATION attribute. Create the role"
+                                        + " replicator with the password below: CREATE ROLE replicator"
+                                        + " REPLICATION LOGIN"
                                 : "To do: the password of "
                                         + facts.replicationRole()
-                                        + " below is randomly generated. Replace it with the role's actual" + " password, or assign it to the role.");
-                notes.add("To do: set etcd3.hosts, and check that scope is the cluster name" + " that you want.");
+                                        + " below is randomly generated. Replace it with the role's actual"
+                                        + " password, or assign it to the role.");
+                notes.add(
+                        "To do: set etcd3.hosts, and check that scope is the cluster name"
+                                + " that you want.");
                 yield GeneratedConfig.of(facts, words, hostName(), address(), this::password);
             }
         };

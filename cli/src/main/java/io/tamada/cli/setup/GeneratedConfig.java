@@ -43,17 +43,22 @@ final class GeneratedConfig {
     private static final Map<String, String> COMMENTS =
             Map.of(
                     "scope",
-                    "The scope is the cluster name, and is the same on all members." + " Each member has its own name.",
+                    "The scope is the cluster name, and is the same on all members."
+                            + " Each member has its own name.",
                     "restapi",
-                    "The REST API serves health checks. Requests that change something" + " require the password.",
+                    "The REST API serves health checks. Requests that change something"
+                            + " require the password.",
                     "etcd3",
-                    "etcd holds the leader lock and the cluster state. Use three etcd" + " members in production.",
+                    "etcd holds the leader lock and the cluster state. Use three etcd"
+                            + " members in production.",
                     "bootstrap",
-                    "Used only when the cluster is created. To change these settings" + " later, run `tamada edit-config`.",
+                    "Used only when the cluster is created. To change these settings"
+                            + " later, run `tamada edit-config`.",
                     "postgresql",
                     "The passwords must be the same on all members.",
                     "tamada",
-                    "The certificates and the default passwords are derived from the" + " cluster secret.");
+                    "The certificates and the default passwords are derived from the"
+                            + " cluster secret.");
 
     private static final List<String> ORDER =
             List.of(

@@ -10,14 +10,20 @@ import picocli.CommandLine.Option;
 /// Prints the line that adds another machine to this node's cluster.
 @Command(
         name = "join-command",
-        description = {"Print the command that adds another machine to the cluster.", "The output contains the cluster secret and the current passwords."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada join-command", "  tamada join-command --ask-passwords"})
+        description = {
+            "Print the command that adds another machine to the cluster.",
+            "The output contains the cluster secret and the current passwords."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada join-command", "  tamada join-command --ask-passwords"})
 public final class JoinCommand extends DcsCommand {
 
     @Option(
             names = "--ask-passwords",
             description =
-                    "Leave the passwords out of the output; setup then prompts for them" + " on the new machine. Default: include the passwords that are not" + " derived from the cluster secret.")
+                    "Leave the passwords out of the output; setup then prompts for them"
+                            + " on the new machine. Default: include the passwords that are not"
+                            + " derived from the cluster secret.")
     private boolean askPasswords;
 
     @Override

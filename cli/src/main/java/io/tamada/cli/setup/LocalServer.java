@@ -109,7 +109,9 @@ record LocalServer(
         if (!Systemctl.show(unit, "FragmentPath").startsWith("/etc/")) {
             Systemctl.run("mask", unit);
         }
-        out.accept("The systemd unit %s is now %s.".formatted(unit, Systemctl.show(unit, "UnitFileState")));
+        out.accept(
+                "The systemd unit %s is now %s."
+                        .formatted(unit, Systemctl.show(unit, "UnitFileState")));
     }
 
     void stop() throws IOException {
@@ -117,7 +119,10 @@ record LocalServer(
         long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (PostmasterPid.holder(data) == pid) {
             if (System.nanoTime() - end > 0 || !WatchOptions.slept(0.05)) {
-                throw new IOException("the PostgreSQL server with the data directory " + data + " did not stop in time; stop it and run setup again");
+                throw new IOException(
+                        "the PostgreSQL server with the data directory "
+                                + data
+                                + " did not stop in time; stop it and run setup again");
             }
         }
     }

@@ -37,7 +37,9 @@ final class MachineCheck {
             throw SetupPrompts.wrong(
                     "--bin-dir",
                     "no PostgreSQL server",
-                    "the directory that contains postgres and initdb; to install them," + " run `apt install postgresql` (Debian) or `dnf install" + " postgresql-server` (Red Hat)");
+                    "the directory that contains postgres and initdb; to install them,"
+                            + " run `apt install postgresql` (Debian) or `dnf install"
+                            + " postgresql-server` (Red Hat)");
         }
         Path directory = PathCheck.checked("--bin-dir", binDirectory);
         int major = major(directory);
@@ -52,7 +54,11 @@ final class MachineCheck {
         try {
             String _ = ShortCommand.run(List.of("openssl", "version"), "");
         } catch (IOException missing) {
-            throw SetupPrompts.wrong("PATH", "no openssl", "the openssl binary, which issues the certificates; install the" + " package openssl");
+            throw SetupPrompts.wrong(
+                    "PATH",
+                    "no openssl",
+                    "the openssl binary, which issues the certificates; install the"
+                            + " package openssl");
         }
         try {
             if (plan.pooling()) {
@@ -85,7 +91,9 @@ final class MachineCheck {
         }
         if (facts.standby()) {
             throw SetupPrompts.wrong(
-                    "--port", found + " that is a standby", "a free port; to take over this database, run setup on its primary");
+                    "--port",
+                    found + " that is a standby",
+                    "a free port; to take over this database, run setup on its primary");
         }
         if (facts.used() && !plan.takesOver()) {
             throw SetupPrompts.wrong(
@@ -145,7 +153,8 @@ final class MachineCheck {
         throw SetupPrompts.wrong(
                 "--data-dir",
                 "existing files in " + data,
-                "an empty directory; to take over an existing server, start it and" + " specify its port with --port");
+                "an empty directory; to take over an existing server, start it and"
+                        + " specify its port with --port");
     }
 
     /// A node without PgBouncer can still be a standby, so on a joining node that is a warning.

@@ -14,12 +14,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Configures this machine as a node. All checks run first. Only then are files written and a
 /// conflicting server stopped.
-record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
+record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) {
 
     private static final int PASSWORD_ATTEMPTS = 3;
 
@@ -39,6 +38,8 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                 questions.plan(
                         server == null ? null : server.data(),
                         existing != null && existing.facts().used());
+        progress.begin(
+                plan.isFirst() ? "Checking this machine" : "Checking this machine and the cluster");
         MachineCheck.tools(plan);
         if (existing != null) {
             MachineCheck.server(plan, existing.server(), existing.facts());
@@ -121,7 +122,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
     }
 
     /// Tests the logins, and prompts for the passwords that the cluster rejects.
-    private static NodeDraft withAcceptedPasswords(
+    private NodeDraft withAcceptedPasswords(
             NodeDraft first, Drafting drafting, LoginTrial trial, SetupPrompts questions)
             throws CommandException, IOException {
         NodeDraft draft = first;
@@ -133,6 +134,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
             if (questions.dialogue() == null || attempt == PASSWORD_ATTEMPTS) {
                 throw LoginTrial.refusal(rejected, draft.settings());
             }
+            progress.breakLine();
             NodePlan plan = draft.plan();
             for (ClusterAccount account : rejected) {
                 plan = questions.promptAgain(plan, account, account.user(draft.settings()));
@@ -145,6 +147,7 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
             NodeDraft draft, String ca, @Nullable UnixUser owner, @Nullable ExistingServer existing)
             throws CommandException, IOException {
         NodePlan plan = draft.plan();
+        progress.begin("Writing " + service.file());
         NodeDirectory node = NodeDirectory.of(plan.data());
         directory(node.path(), owner);
         directory(node.tls(), owner);
@@ -156,8 +159,8 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
             publicDirectory(service.file().getParent());
         }
         NodeFile.write(service.file(), draft.text(), owner);
-        out.accept("Wrote " + service.file() + ".");
         CaCertificate.publish(CaCertificate.publicCopy(service.file()), ca);
+        progress.done();
         if (existing != null) {
             replace(existing, plan);
         }
@@ -165,33 +168,35 @@ record NewNode(NodeService service, Consumer<String> out, Obstacles obstacles) {
                 DistributionServers.inTheWay(
                         DistributionServers.USUAL, draft.settings().postgresql())) {
             obstacles.warn(
-                    "the systemd unit postgresql will start a second server on this" + " port at boot; to prevent that, run: echo manual >"
+                    "the systemd unit postgresql will start a second server on this"
+                            + " port at boot; to prevent that, run: echo manual >"
                             + ShellWord.of(start));
         }
         Files.deleteIfExists(node.begin());
         if (plan.isFirst() && plan.etcd().isEmpty()) {
             Files.createFile(node.begin());
         }
-        service.installUnit(out);
+        service.installUnit(progress::message);
         service.runAs(owner);
-        UnitSafeguards.install(service, List.of(plan.data()), out);
+        UnitSafeguards.install(service, List.of(plan.data()), progress::message);
     }
 
     private void replace(ExistingServer existing, NodePlan plan) throws IOException {
         LocalServer server = existing.server();
-        server.takeFromSystem(NodeConfig.directory(existing.facts()), out);
+        server.takeFromSystem(NodeConfig.directory(existing.facts()), progress::message);
         if (plan.takesOver()) {
             server.createRole(
                     plan.superuser(), "SUPERUSER", plan.password(ClusterAccount.SUPERUSER));
             server.createRole(
                     NodePlan.REPLICATOR, "REPLICATION", plan.password(ClusterAccount.REPLICATION));
-            out.accept(
+            progress.message(
                     "Took over the PostgreSQL server in %s, and created the roles %s and %s."
                             .formatted(server.data(), plan.superuser(), NodePlan.REPLICATOR));
         } else {
             server.stop();
-            out.accept(
-                    ("Stopped the empty PostgreSQL server in %s, which was using the" + " port. Its files are kept.")
+            progress.message(
+                    ("Stopped the empty PostgreSQL server in %s, which was using the"
+                                    + " port. Its files are kept.")
                             .formatted(server.data()));
         }
     }

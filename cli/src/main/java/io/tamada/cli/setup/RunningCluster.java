@@ -62,7 +62,8 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
         } catch (GeneralSecurityException | TlsFileException stranger) {
             throw SetupPrompts.wrong(
                     "--join",
-                    "a node with another secret, or one that does not belong to the cluster " + plan.cluster(),
+                    "a node with another secret, or one that does not belong to the cluster "
+                            + plan.cluster(),
                     "the line that `tamada join-command` prints on that node");
         }
     }
@@ -139,7 +140,9 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
             throws CommandException {
         if (members().anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
             throw SetupPrompts.wrong(
-                    "--name", plan.name() + ", which an existing member already uses", "another name");
+                    "--name",
+                    plan.name() + ", which an existing member already uses",
+                    "another name");
         }
         if (api.host().equals(plan.address())) {
             throw SetupPrompts.wrong(

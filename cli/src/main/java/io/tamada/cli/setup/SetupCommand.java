@@ -1,7 +1,6 @@
 package io.tamada.cli.setup;
 
 import io.tamada.cli.haproxy.ProxySurvey;
-import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.Prompter;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,37 +20,57 @@ import picocli.CommandLine.Option;
 @Command(
         name = "setup",
         sortOptions = false,
-        description = {"Configure this machine as a node, and start it.", "Setup creates a new cluster, joins a running cluster (--join), or prepares the" + " migration of a Patroni node (--from-patroni). If a PostgreSQL server with" + " data is running on this machine, the first node takes it over. On a" + " terminal, setup prompts for the main settings that are not given as options."},
-        footerHeading = "%nExamples:%n", footer = {"  tamada setup", "  tamada setup --yes --cluster shop --synchronous on", "  tamada setup --from-patroni /etc/patroni/config.yml"})
+        description = {
+            "Configure this machine as a node, and start it.",
+            "Setup creates a new cluster, joins a running cluster (--join), or prepares the"
+                    + " migration of a Patroni node (--from-patroni). If a PostgreSQL server with"
+                    + " data is running on this machine, the first node takes it over. On a"
+                    + " terminal, setup prompts for the main settings that are not given as options."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada setup",
+            "  tamada setup --yes --cluster shop --synchronous on",
+            "  tamada setup --from-patroni /etc/patroni/config.yml"
+        })
 public final class SetupCommand extends OperatorCommand {
 
     @Mixin private SetupOptions options = new SetupOptions();
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not prompt; use the default for every option that is not given." + " Default: prompt if run on a terminal.")
+            description =
+                    "Do not prompt; use the default for every option that is not given."
+                            + " Default: prompt if run on a terminal.")
     private boolean yes;
 
-    @Option(names = "--no-start", description = "Write the configuration, but do not start the node. Default: start it.")
+    @Option(
+            names = "--no-start",
+            description = "Write the configuration, but do not start the node. Default: start it.")
     private boolean noStart;
 
     @Option(
             names = {"--from-patroni"},
             paramLabel = "FILE",
             description =
-                    "Migrate a Patroni node: validate and copy its configuration file" + " FILE, and print the steps that replace Patroni with Tamada." + " Nothing is stopped or started.")
+                    "Migrate a Patroni node: validate and copy its configuration file"
+                            + " FILE, and print the steps that replace Patroni with Tamada."
+                            + " Nothing is stopped or started.")
     private @Nullable Path patroni;
 
     @Option(
             names = {"--output"},
             paramLabel = "FILE",
             description =
-                    "Configuration file to write. Default: /etc/tamada/tamada.yml for" + " root, and ~/.config/tamada/tamada.yml for other users.")
+                    "Configuration file to write. Default: /etc/tamada/tamada.yml for"
+                            + " root, and ~/.config/tamada/tamada.yml for other users.")
     private @Nullable Path output;
 
     @Option(
             names = {"--force"},
-            description = "Replace the configuration file if it exists. Its cluster secret" + " and passwords are lost. Default: refuse to replace it.")
+            description =
+                    "Replace the configuration file if it exists. Its cluster secret"
+                            + " and passwords are lost. Default: refuse to replace it.")
     private boolean force;
 
     @Override
@@ -70,9 +90,15 @@ public final class SetupCommand extends OperatorCommand {
             return;
         }
         refuseToReplace(service.file());
+        ProgressList progress = new ProgressList(this::print);
+        Consumer<String> warnings =
+                text -> {
+                    progress.breakLine();
+                    warn(text);
+                };
         try {
             NewNode.PreparedNode node =
-                    new NewNode(service, this::printMessage, new Obstacles(!noStart, this::warn))
+                    new NewNode(service, progress, new Obstacles(!noStart, warnings))
                             .prepare(
                                     new SetupPrompts(
                                             options,
@@ -80,15 +106,13 @@ public final class SetupCommand extends OperatorCommand {
                                             yes || !Prompter.isTerminal() ? null : dialogue()));
             NodePlan plan = node.draft().plan();
             if (noStart) {
+                printMessage("");
+                printMessage("The node is configured, but has not been started.");
                 printMessage("Start it by: " + service.start());
             } else {
-                new FirstStart(service, plan, this::printMessage).run();
+                new FirstStart(service, plan, progress).run();
                 if (!plan.isFirst()) {
-                    ProxySurvey.warnAboutNewMember(service.file(), this::warn);
-                    new VoteSettling(
-                                    DcsOptions.of(service.file(), null).settings(),
-                                    this::printMessage)
-                            .afterNodeChange();
+                    ProxySurvey.warnAboutNewMember(service.file(), warnings);
                 }
             }
             new ClosingText(plan, node.draft().settings(), service, node.servers())
@@ -99,6 +123,9 @@ public final class SetupCommand extends OperatorCommand {
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
             throw DcsOptions.CommandException.bare(1, "Aborted!");
+        } finally {
+            // A step is still in progress only if an exception has ended it.
+            progress.end("failed");
         }
     }
 

@@ -52,7 +52,13 @@ final class SetupOptions {
                     "Addresses of an external etcd, or `here` for an etcd that the nodes manage. Default: here.")
     @Nullable String etcd;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "Data directory of PostgreSQL. Default: that of the server that is" + " taken over; otherwise tamada/CLUSTER in the home directory of" + " postgres, or in ~/.local/share for users other than root.")
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description =
+                    "Data directory of PostgreSQL. Default: that of the server that is"
+                            + " taken over; otherwise tamada/CLUSTER in the home directory of"
+                            + " postgres, or in ~/.local/share for users other than root.")
     @Nullable Path data;
 
     @Option(
@@ -90,7 +96,8 @@ final class SetupOptions {
             preprocessor = PasswordValue.class,
             prompt = "Password of the superuser: ",
             description =
-                    "Password of the PostgreSQL superuser. Without a value, setup" + " prompts for it. Default: derived from the cluster secret.")
+                    "Password of the PostgreSQL superuser. Without a value, setup"
+                            + " prompts for it. Default: derived from the cluster secret.")
     @Nullable String superuserPassword;
 
     @Option(
@@ -101,7 +108,8 @@ final class SetupOptions {
             preprocessor = PasswordValue.class,
             prompt = "Password of the replication role: ",
             description =
-                    "Password of the replication role. Without a value, setup prompts" + " for it. Default: derived from the cluster secret.")
+                    "Password of the replication role. Without a value, setup prompts"
+                            + " for it. Default: derived from the cluster secret.")
     @Nullable String replicationPassword;
 
     @Option(
@@ -112,36 +120,50 @@ final class SetupOptions {
             preprocessor = PasswordValue.class,
             prompt = "Password of the REST API: ",
             description =
-                    "Password of the REST API. Without a value, setup prompts for it." + " Default: derived from the cluster secret.")
+                    "Password of the REST API. Without a value, setup prompts for it."
+                            + " Default: derived from the cluster secret.")
     @Nullable String apiPassword;
 
     @Option(
             names = "--tls-name",
             paramLabel = "NAME",
             description =
-                    "Additional host name or IP address for the certificate of every" + " node of a new cluster, such as the name of a proxy. Can be" + " repeated. Default: none.")
+                    "Additional host name or IP address for the certificate of every"
+                            + " node of a new cluster, such as the name of a proxy. Can be"
+                            + " repeated. Default: none.")
     List<String> tlsNames = new ArrayList<>();
 
     @Option(
             names = "--synchronous",
             paramLabel = "MODE",
             description =
-                    "Replication mode of a new cluster. off: asynchronous; a failover" + " can lose the most recent commits. on: commits wait for one" + " standby while one is available. strict: commits always wait for a" + " standby, so writes block while there is none. quorum: commits" + " wait for any one of the standbys. A joining node uses the mode of" + " its cluster. Default: off.")
+                    "Replication mode of a new cluster. off: asynchronous; a failover"
+                            + " can lose the most recent commits. on: commits wait for one"
+                            + " standby while one is available. strict: commits always wait for a"
+                            + " standby, so writes block while there is none. quorum: commits"
+                            + " wait for any one of the standbys. A joining node uses the mode of"
+                            + " its cluster. Default: off.")
     NewCluster.@Nullable SyncPreset synchronous;
 
     @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
             description =
-                    "Lease duration of a new cluster: a failed leader is replaced after" + " this time. Use 20 for nodes on different continents. Default: 5.")
+                    "Lease duration of a new cluster: a failed leader is replaced after"
+                            + " this time. Use 20 for nodes on different continents. Default: 5.")
     int ttl = NewCluster.DEFAULT_TTL;
 
     @Option(
             names = "--taken-over",
-            description = "With --join, states that the cluster was created by taking over an" + " existing server. `tamada join-command` adds this option when it" + " is needed. Default: off.")
+            description =
+                    "With --join, states that the cluster was created by taking over an"
+                            + " existing server. `tamada join-command` adds this option when it"
+                            + " is needed. Default: off.")
     boolean takenOver;
 
-    @Option(names = "--pooling", description = "Run PgBouncer on every node of a new cluster. Default: off.")
+    @Option(
+            names = "--pooling",
+            description = "Run PgBouncer on every node of a new cluster. Default: off.")
     boolean pooling;
 
     @Option(

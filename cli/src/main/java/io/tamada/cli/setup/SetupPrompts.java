@@ -41,7 +41,11 @@ record SetupPrompts(
         checkNumbers();
         List<String> tlsNames = tlsNames();
         String cluster = name("--cluster", answer(options.cluster, "Name of the cluster", "main"));
-        String join = answer(options.join, "Address of a running node to join, or none to create a new cluster", NONE);
+        String join =
+                answer(
+                        options.join,
+                        "Address of a running node to join, or none to create a new cluster",
+                        NONE);
         List<String> others = new ArrayList<>();
         for (String one : join.equalsIgnoreCase(NONE) ? List.<String>of() : items(join)) {
             others.add(host("--join", one));
@@ -110,10 +114,7 @@ record SetupPrompts(
         if (options.synchronous != null) {
             return options.synchronous;
         }
-        return asked != null
-                        && asked.confirm(
-                                "With asynchronous replication, a failover can lose the most recent commits.\n"
-                                        + "Use synchronous replication, in which every commit waits for a standby?")
+        return asked != null && asked.confirm(ReplicationNotice.QUESTION)
                 ? NewCluster.SyncPreset.ON
                 : NewCluster.SyncPreset.OFF;
     }
@@ -204,7 +205,9 @@ record SetupPrompts(
                     && account == ClusterAccount.SUPERUSER
                     && !isSettled
                     && dialogue != null
-                    && dialogue.confirm("Choose the superuser's password yourself, instead of using a" + " generated one?")) {
+                    && dialogue.confirm(
+                            "Choose the superuser's password yourself, instead of using a"
+                                    + " generated one?")) {
                 given = dialogue.secret("Password");
             }
             if (given != null) {
@@ -252,7 +255,8 @@ record SetupPrompts(
                 throw wrong(
                         "--etcd",
                         "'" + one.replaceAll(".*@", "***@") + "'",
-                        "here, or HOST:PORT; set PATRONI_ETCD3_* variables for TLS and" + " authentication");
+                        "here, or HOST:PORT; set PATRONI_ETCD3_* variables for TLS and"
+                                + " authentication");
             }
             hosts.add(host);
         }

@@ -4,37 +4,58 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.Severity;
 import io.tamada.core.member.MemberState;
+import io.tamada.core.membership.MembershipRule;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the first start of a node in a few plain steps, from the node's `/cluster` documents.
+/// Derives the steps of a node's first start from the node's `/cluster` documents.
+///
+/// The steps have a fixed order. A step that begins and ends between two polls is still listed,
+/// because the node cannot have reached a later step without it.
 final class StartSteps {
 
-    /// A step that takes longer is followed by the agent's own report, at this interval.
+    /// While a step takes longer, the agent's own report is printed at this interval.
     static final Duration DETAIL_INTERVAL = Duration.ofSeconds(15);
 
-    private final String member;
-    private final Consumer<String> out;
-    private final Set<String> printed = new HashSet<>();
-    private final Set<String> reports = new HashSet<>();
-    private Duration printedAt = Duration.ZERO;
-
-    StartSteps(String member, Consumer<String> out) {
-        this.member = member;
-        this.out = out;
+    private enum StartStage {
+        AGENT,
+        ETCD,
+        DATA,
+        SERVER,
+        ROLE
     }
 
-    /// @param cluster null if the node does not answer yet.
-    /// @param elapsed since the node was started.
+    private final String member;
+    private final NodePlan plan;
+    private final ProgressList progress;
+    private final Set<String> printed = new HashSet<>();
+    private final Set<String> reports = new HashSet<>();
+    private StartStage stage = StartStage.AGENT;
+    private @Nullable String cloneSource;
+    private @Nullable String lastReport;
+    private Duration printedAt = Duration.ZERO;
+
+    /// @param progress a list whose current step is the start of the agent.
+    StartSteps(String member, NodePlan plan, ProgressList progress) {
+        this.member = member;
+        this.plan = plan;
+        this.progress = progress;
+    }
+
+    /// @param cluster null if the node does not respond yet.
+    /// @param elapsed the time since the node was started.
     /// @return whether the node has reported something new, which counts as progress.
     boolean observe(@Nullable JsonNode cluster, Duration elapsed) {
         if (cluster == null) {
             return false;
         }
+        if (cluster.has("members")) {
+            cloneSource = cloneSource(cluster);
+        }
+        advanceTo(stageOf(cluster), elapsed);
         JsonNode rule = cluster.path(cluster.has("tamada") ? "tamada" : "membership").path("rule");
         String because = rule.path("because").asText();
         String message = rule.path("sentence").asText();
@@ -43,45 +64,107 @@ final class StartSteps {
         }
         String code = rule.path("code").asText();
         String report = message + (because.isEmpty() ? "" : ": " + because) + " [" + code + "]";
-        print(step(cluster), elapsed);
+        lastReport = report;
         boolean isOperation =
                 code.equals(RuleId.OPERATION_RUNNING.code())
                         || code.equals(RuleId.OPERATION_RUNNING_AS_LEADER.code());
         if (isProblem(code) || elapsed.minus(printedAt).compareTo(DETAIL_INTERVAL) >= 0) {
-            print(
-                    isOperation ? (because.isEmpty() ? null : "  " + because) : "  " + report,
-                    elapsed);
+            String detail = isOperation ? because : report;
+            if (!detail.isEmpty() && printed.add(detail)) {
+                progress.message(detail);
+                printedAt = elapsed;
+            }
         }
         return reports.add(report);
     }
 
-    private void print(@Nullable String line, Duration elapsed) {
-        if (line != null && printed.add(line)) {
-            out.accept("  " + line);
-            printedAt = elapsed;
+    /// Completes the list when the node is ready.
+    void finish() {
+        advanceTo(StartStage.ROLE, printedAt);
+        progress.done();
+    }
+
+    /// Returns the agent's latest decision, or null if it has not reported one.
+    @Nullable String lastReport() {
+        return lastReport;
+    }
+
+    private void advanceTo(StartStage reached, Duration elapsed) {
+        for (StartStage next : StartStage.values()) {
+            if (next.compareTo(stage) > 0 && next.compareTo(reached) <= 0) {
+                stage = next;
+                printedAt = elapsed;
+                String label = label(next);
+                if (label != null) {
+                    progress.begin(label);
+                }
+            }
         }
+    }
+
+    /// Returns null for a step that this node does not perform. A server that is taken over has its
+    /// data already, and keeps running.
+    private @Nullable String label(StartStage next) {
+        return switch (next) {
+            case AGENT -> null;
+            case ETCD ->
+                    plan.isFirst() && plan.etcd().isEmpty()
+                            ? "Starting etcd"
+                            : "Connecting to etcd";
+            case DATA -> {
+                if (plan.isFirst()) {
+                    yield plan.takesOver() ? null : "Initializing PostgreSQL";
+                }
+                yield "Cloning from " + (cloneSource == null ? "the cluster" : cloneSource);
+            }
+            case SERVER -> plan.takesOver() ? null : "Starting PostgreSQL";
+            case ROLE ->
+                    "Waiting until %s is %s"
+                            .formatted(member, plan.isFirst() ? "the leader" : "streaming");
+        };
+    }
+
+    /// The member is listed as soon as the agent has registered it in etcd.
+    private StartStage stageOf(JsonNode cluster) {
+        for (JsonNode one : cluster.path("members")) {
+            if (one.path("name").asText().equals(member)) {
+                if (plan.takesOver()) {
+                    return StartStage.ROLE;
+                }
+                // A running standby reports its replication state, which is not a MemberState.
+                return switch (MemberState.of(one.path("state").asText())) {
+                    case STARTING, START_FAILED -> StartStage.SERVER;
+                    case RUNNING -> StartStage.ROLE;
+                    case null -> StartStage.ROLE;
+                    default -> StartStage.DATA;
+                };
+            }
+        }
+        return StartStage.ETCD;
+    }
+
+    /// Returns the leader. Returns null if there is none, or if the agent may choose a standby with
+    /// the tag `clonefrom` instead.
+    private @Nullable String cloneSource(JsonNode cluster) {
+        String leader = null;
+        for (JsonNode one : cluster.path("members")) {
+            String name = one.path("name").asText();
+            if (one.path("role").asText().endsWith("leader")) {
+                leader = name;
+            } else if (!name.equals(member) && one.at("/tags/clonefrom").asBoolean()) {
+                return null;
+            }
+        }
+        return leader;
     }
 
     private static boolean isProblem(String code) {
         return Arrays.stream(RuleId.values())
-                .anyMatch(
-                        rule -> rule.code().equals(code) && Severity.of(rule) == Severity.WARNING);
-    }
-
-    private @Nullable String step(JsonNode cluster) {
-        if (!cluster.has("tamada")) {
-            return "Connecting to etcd.";
-        }
-        for (JsonNode one : cluster.path("members")) {
-            if (one.path("name").asText().equals(member)) {
-                return switch (MemberState.of(one.path("state").asText())) {
-                    case INITIALIZING -> "Creating the database cluster with initdb.";
-                    case CREATING_REPLICA -> "Copying the data from the cluster.";
-                    case STARTING -> "Starting PostgreSQL.";
-                    case null, default -> null;
-                };
-            }
-        }
-        return null;
+                        .anyMatch(
+                                rule ->
+                                        rule.code().equals(code)
+                                                && Severity.of(rule) == Severity.WARNING)
+                || Arrays.stream(MembershipRule.values())
+                        .anyMatch(rule -> rule.code().equals(code) && rule.isWarning());
     }
 }

@@ -33,7 +33,8 @@ final class SwapOrder {
     ///
     /// @param patroni the unit of Patroni; null if it has none of its own.
     String text(@Nullable String patroni, NodeService tamada) {
-        StringBuilder text = new StringBuilder("Migrate the members of cluster " + scope + " in this order:\n");
+        StringBuilder text =
+                new StringBuilder("Migrate the members of cluster " + scope + " in this order:\n");
         int width = members.stream().mapToInt(m -> m.name().value().length()).max().orElse(1);
         for (Member member : members) {
             text.append(
@@ -59,7 +60,8 @@ final class SwapOrder {
                     + rollback(patroni, tamada);
         }
         if (view.leader() == null) {
-            return "The cluster has no leader. Wait until it has one, and run this" + " command again.\n";
+            return "The cluster has no leader. Wait until it has one, and run this"
+                    + " command again.\n";
         }
         boolean leads = here != null && leads(here);
         if (leads && next != null) {
@@ -84,9 +86,14 @@ final class SwapOrder {
                 text,
                 tamada.command("list"),
                 next == null
-                        ? "repeat until " + self + (members.size() > 1 ? " is streaming" : " is the leader")
+                        ? "repeat until "
+                                + self
+                                + (members.size() > 1 ? " is streaming" : " is the leader")
                         : "when %s is streaming, continue with %s%s"
-                                .formatted(self, next.name(), leads(next) ? ", which is the leader" : ""));
+                                .formatted(
+                                        self,
+                                        next.name(),
+                                        leads(next) ? ", which is the leader" : ""));
         return text + rollback(patroni, tamada);
     }
 
@@ -94,7 +101,10 @@ final class SwapOrder {
         if (tamada.unit() == null) {
             return "";
         }
-        StringBuilder text = new StringBuilder("\nTo roll back to Patroni, run these commands on each node," + " standbys first:\n");
+        StringBuilder text =
+                new StringBuilder(
+                        "\nTo roll back to Patroni, run these commands on each node,"
+                                + " standbys first:\n");
         line(text, "systemctl disable --now " + tamada.unit(), null);
         line(text, patroni == null ? "start Patroni" : "systemctl enable --now " + patroni, null);
         return text.toString();

@@ -21,7 +21,7 @@ final class DemoLedgerTest {
     @Test
     void everythingThereIsSound() {
         assertThat(verify(ledger(1, 2, 3, 5, 6), Set.of(1L, 2L, 3L, 5L, 6L)).describe())
-                .isEqualTo("5 writes acknowledged, every one of them there");
+                .isEqualTo("5 writes acknowledged, all of them present");
     }
 
     @Test
@@ -38,8 +38,8 @@ final class DemoLedgerTest {
         assertThat(verdict.isSound()).isTrue();
         assertThat(verdict.describe())
                 .isEqualTo(
-                        "6 writes acknowledged, 2 lost by asynchronous failover, every other one"
-                                + " there");
+                        "6 writes acknowledged, 2 lost by asynchronous failover, all others"
+                                + " present");
     }
 
     @Test
@@ -54,7 +54,7 @@ final class DemoLedgerTest {
 
         assertThat(verdict).isEqualTo(new DemoLedger.LedgerResult(5, 1, 1));
         assertThat(verdict.isSound()).isFalse();
-        assertThat(verdict.describe()).contains("1 MISSING without an excuse");
+        assertThat(verdict.describe()).contains("1 MISSING that no failover explains");
     }
 
     @Test

@@ -48,9 +48,9 @@ final class DemoRunTest {
         assertThat(exitCode).isEqualTo(1);
         assertThat(text())
                 .contains(
-                        "node1 ended with exit code 3; its last words:",
+                        "node1 exited with code 3. The last lines of its log:",
                         "the data directory is on fire",
-                        "The whole log: " + left.resolve("log/node1.log"));
+                        "Full log: " + left.resolve("log/node1.log"));
         assertThat(left.resolve("log/node1.log")).exists();
         assertThat(left.resolve("node1.yml")).as("passwords do not stay").doesNotExist();
         assertNobodyIsLeft();

@@ -30,15 +30,15 @@ final class MembersTableTest {
                           node1   replica  streaming            2         1,048,576 B  127.0.0.1:5442  127.0.0.1:8008
                           node2   leader   running              2         -            127.0.0.1:5443  127.0.0.1:8009
                           node3   replica  starting             -         unknown      127.0.0.1:5444  127.0.0.1:8010
-                          node4   -        killed, back in 7 s  -         -            127.0.0.1:5445  127.0.0.1:8011\
+                          node4   -        killed, restarts in 7 s  -         -            127.0.0.1:5445  127.0.0.1:8011\
                         """);
     }
 
     @Test
     void aKilledMemberIsShownAsKilledWhateverTheClusterStillBelieves() {
-        List<String> lines = MembersTable.render(rows(CLUSTER, "killed, back in 3 s"));
+        List<String> lines = MembersTable.render(rows(CLUSTER, "killed, restarts in 3 s"));
 
-        assertThat(lines.get(2)).contains("killed, back in 3 s").doesNotContain("leader");
+        assertThat(lines.get(2)).contains("killed, restarts in 3 s").doesNotContain("leader");
     }
 
     @Test
@@ -47,8 +47,8 @@ final class MembersTableTest {
 
         assertThat(MembersTable.summary(rows(CLUSTER.replace("1048576", "7"), null)))
                 .isEqualTo(summary);
-        assertThat(MembersTable.summary(rows(CLUSTER, "killed, back in 3 s")))
-                .isEqualTo(MembersTable.summary(rows(CLUSTER, "killed, back in 2 s")))
+        assertThat(MembersTable.summary(rows(CLUSTER, "killed, restarts in 3 s")))
+                .isEqualTo(MembersTable.summary(rows(CLUSTER, "killed, restarts in 2 s")))
                 .isNotEqualTo(summary);
         assertThat(MembersTable.summary(rows(CLUSTER.replace("starting", "streaming"), null)))
                 .isNotEqualTo(summary);
@@ -61,6 +61,6 @@ final class MembersTableTest {
                 new MembersTable.MemberLine("node1", 5442, 8008, members.get(0), null),
                 new MembersTable.MemberLine("node2", 5443, 8009, members.get(1), absenceOfNode2),
                 new MembersTable.MemberLine("node3", 5444, 8010, members.get(2), null),
-                new MembersTable.MemberLine("node4", 5445, 8011, null, "killed, back in 7 s"));
+                new MembersTable.MemberLine("node4", 5445, 8011, null, "killed, restarts in 7 s"));
     }
 }

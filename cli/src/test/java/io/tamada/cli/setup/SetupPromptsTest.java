@@ -7,6 +7,7 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.DistributionServers;
 import io.tamada.command.Prompter;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.NewCluster;
 import io.tamada.config.Secret;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
@@ -82,6 +83,55 @@ class SetupPromptsTest {
         assertThat(new JoinLine(settings, NodeService.of(NodeService.USUAL), false).text())
                 .endsWith("--superuser-password")
                 .doesNotContain("#1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"y, ON", "n, OFF", "'', OFF"})
+    void theAnswerAboutSynchronousReplicationReachesTheConfiguration(
+            String answer, NewCluster.SyncPreset expected) throws Exception {
+        NodePlan plan =
+                plan("--name db1 --address 10.0.0.1", Map.of(), "\n".repeat(6) + answer + "\n");
+
+        assertThat(
+                        NodePlan.synchronousOf(
+                                LastKnownConfig.of(read(NodeConfig.of(plan, root, root)))))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void replicationIsAsynchronousIfNobodyIsPrompted() throws Exception {
+        assertThat(plan("--name db1", Map.of(), null).synchronous())
+                .isEqualTo(NewCluster.SyncPreset.OFF);
+    }
+
+    /// A prompt for which no input is left aborts the command.
+    @Test
+    void neitherAJoiningNodeNorAGivenModeIsPromptedFor() throws Exception {
+        String given = "--cluster c --name db2 --address 10.0.0.2 --data-dir /d ";
+        Map<String, String> secret = Map.of("TAMADA_SECRET", "s".repeat(32));
+
+        assertThat(plan(given + "--join db1", secret, "").isFirst()).isFalse();
+        assertThat(
+                        plan(given + "--join none --pooling --synchronous quorum", secret, "")
+                                .synchronous())
+                .isEqualTo(NewCluster.SyncPreset.QUORUM);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OFF, is asynchronous, true",
+        "ON, is synchronous:, false",
+        "QUORUM, (quorum), false",
+        "STRICT, Writes block, false"
+    })
+    void theClosingTextNamesTheModeItsRiskAndTheCommandThatChangesIt(
+            NewCluster.SyncPreset mode, String description, String value) {
+        assertThat(
+                        String.join(
+                                "\n",
+                                ReplicationNotice.lines(mode, NodeService.of(NodeService.USUAL))))
+                .contains(description, "a failover can lose the most recent commits")
+                .endsWith("tamada edit-config -s synchronous_mode=" + value);
     }
 
     @Test

@@ -35,44 +35,45 @@ class SwapOrderTest {
                 .containsSubsequence(
                         "systemctl disable --now patroni",
                         "systemctl enable --now tamada",
-                        "when b streams, go on with c",
-                        "The way back",
+                        "when b is streaming, continue with c",
+                        "To roll back to Patroni",
                         "systemctl disable --now tamada",
                         "systemctl enable --now patroni")
                 .doesNotContain("switchover");
         assertThat(text("a", "c", patroni("a"), tamada("b"), patroni("c")))
-                .contains("go on with a, which leads");
+                .contains("continue with a, which is the leader");
     }
 
     @Test
     void theLeaderWaitsForTheOthersAndThenHandsOver() {
         assertThat(text("a", "a", patroni("a"), tamada("b"), patroni("c")))
-                .contains("comes last. Next: c.")
+                .contains("migrate it last. Next node: c.")
                 .doesNotContain("systemctl");
         assertThat(text("a", "a", patroni("a"), tamada("b"), tamada("c")))
                 .containsSubsequence(
                         "switchover --leader a --force",
                         "systemctl disable --now patroni",
-                        "until a streams");
+                        "until a is streaming");
     }
 
     @Test
     void aSingleNodeHasNobodyToHandOverTo() {
         assertThat(text("a", "a", patroni("a")))
-                .contains("systemctl disable --now patroni", "until a leads")
+                .contains("systemctl disable --now patroni", "until a is the leader")
                 .doesNotContain("switchover");
     }
 
     @Test
     void nothingIsSwappedWhileNobodyLeads() {
         assertThat(text(null, "a", patroni("a"), patroni("b")))
-                .contains("Nobody leads")
+                .contains("The cluster has no leader")
                 .doesNotContain("systemctl");
     }
 
     @Test
     void aNodeThatIsDoneNamesTheNext() {
-        assertThat(text("a", "b", patroni("a"), tamada("b"))).contains("already. Next: a.");
+        assertThat(text("a", "b", patroni("a"), tamada("b")))
+                .contains("already runs Tamada. Next node: a.");
         assertThat(text("b", "b", tamada("a"), tamada("b"))).contains("Every node runs Tamada.");
     }
 

@@ -77,7 +77,11 @@ final class LocationDocument {
             String name = row.path("name").asText();
             if (!name.equals(application)) {
                 throw new UnusableResponseException(
-                        "a row belongs to the application '" + shown(name) + "', expected '" + application + "'");
+                        "a row belongs to the application '"
+                                + shown(name)
+                                + "', expected '"
+                                + application
+                                + "'");
             }
             expiries.merge(host(row.path("ip")), expiry(row.path("expireAt")), Math::max);
         }
@@ -95,7 +99,8 @@ final class LocationDocument {
                 }
             }
         }
-        throw new UnusableResponseException("a row has the invalid address '" + shown(ip.asText()) + "'");
+        throw new UnusableResponseException(
+                "a row has the invalid address '" + shown(ip.asText()) + "'");
     }
 
     private static long expiry(JsonNode moment) throws UnusableResponseException {

@@ -62,7 +62,8 @@ public record ClusterSecret(String text, String cluster, Signatures signatures) 
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "the cluster secret contains a line break or another control" + " character, expected one line");
+                    "the cluster secret contains a line break or another control"
+                            + " character, expected one line");
         }
     }
 

@@ -50,11 +50,13 @@ final class DataVersion {
         }
         int next = last.minor + MAX_STEP;
         if (program.minor() > next) {
-            return ("the etcd data was written by etcd 3.%d, but the installed version" + " is %s; upgrade one minor version at a time, to 3.%d first")
+            return ("the etcd data was written by etcd 3.%d, but the installed version"
+                            + " is %s; upgrade one minor version at a time, to 3.%d first")
                     .formatted(last.minor, program.version(), next);
         }
         return program.minor() == TRUSTS_THE_LIST && last.patch < PUTS_IT_RIGHT
-                ? ("the etcd data was written by etcd 3.%d%s, but the installed" + " version is %s; run 3.%d.%d or later on this data first")
+                ? ("the etcd data was written by etcd 3.%d%s, but the installed"
+                                + " version is %s; run 3.%d.%d or later on this data first")
                         .formatted(
                                 last.minor,
                                 last.patch < 0 ? "" : "." + last.patch,

@@ -33,7 +33,8 @@ public record EtcdBinary(Path path, int minor, int patch) {
             }
         }
         throw new IOException(
-                "the etcd binary was not found in PATH; install it (Debian: apt-get" + " install etcd-server)");
+                "the etcd binary was not found in PATH; install it (Debian: apt-get"
+                        + " install etcd-server)");
     }
 
     private static EtcdBinary of(Path program) throws IOException, InterruptedException {

@@ -304,7 +304,8 @@ public final class NodeCertificates {
         int number = 0;
         for (String name : names) {
             if (!name.matches("(\\*\\.)?[A-Za-z0-9_.:-]+")) {
-                throw new IllegalArgumentException("not a valid host name or address: '" + name + "'");
+                throw new IllegalArgumentException(
+                        "not a valid host name or address: '" + name + "'");
             }
             text.append(isAddress(name) ? "IP." : "DNS.").append(++number).append(" = ");
             text.append(name).append('\n');

@@ -41,7 +41,8 @@ final class OpenSsl {
             process = builder.start();
         } catch (IOException missing) {
             throw new IOException(
-                    "the openssl binary is needed to issue certificates and was not" + " found in PATH; install it (Debian: apt-get install openssl)",
+                    "the openssl binary is needed to issue certificates and was not"
+                            + " found in PATH; install it (Debian: apt-get install openssl)",
                     missing);
         }
         try (OutputStream in = process.getOutputStream()) {

@@ -100,7 +100,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         boolean isOurs = supervisor.isWanted() || supervisor.isRunning();
         if (!isOurs && disk != DataState.EMPTY) {
             supervisor.recordError(
-                    "etcd was not started: its directory already contains the data of a" + " member, or is unusable");
+                    "etcd was not started: its directory already contains the data of a"
+                            + " member, or is unusable");
             return;
         }
         run(address, first);
@@ -156,7 +157,8 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
             LOG.warn("the etcd data was moved aside: {}", proof);
             return disk == DataState.EMPTY;
         } catch (IOException failure) {
-            supervisor.recordError("the etcd data cannot be moved aside: " + FileFailure.text(failure));
+            supervisor.recordError(
+                    "the etcd data cannot be moved aside: " + FileFailure.text(failure));
             return false;
         }
     }
@@ -224,7 +226,9 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
             throw new IOException(settings.directory() + " cannot be used");
         }
         if (seen == DataState.EMPTY && first.isEmpty()) {
-            throw new IOException("cannot resume the etcd member, because there is no data in " + arguments.data());
+            throw new IOException(
+                    "cannot resume the etcd member, because there is no data in "
+                            + arguments.data());
         }
         if (binary == null) {
             binary = EtcdBinary.find(System.getenv("PATH"));

@@ -224,6 +224,6 @@ class DiscoverySourcesTest {
                         dns -> assertThat(dns.locations()).contains(new Location("127.0.0.1", 0)));
         assertThat(answers.get(3)).isInstanceOf(Unusable.class);
         assertThat(answers.get(4))
-                .isEqualTo(new Listed("the fixed list", List.of(new Location("10.0.0.1", 0))));
+                .isEqualTo(new Listed("the seed list", List.of(new Location("10.0.0.1", 0))));
     }
 }

@@ -30,7 +30,7 @@ final class DataVersionTest {
         "5, 16, 5, 9,",
         "5, 26, 6, 1,",
         "6, 1, 5, 26,",
-        "5, 16, 6, 7, let 3.5.26 or later run on them first",
+        "5, 16, 6, 7, run 3.5.26 or later on this data first",
         "4, 34, 6, 7, to 3.5 first"
     })
     void aNewerEtcdIsStartedOnlyOnDataThatItUnderstands(
@@ -42,7 +42,7 @@ final class DataVersionTest {
         if (why == null) {
             assertThat(reported).isNull();
         } else {
-            assertThat(reported).contains("of etcd 3." + lastMinor, why);
+            assertThat(reported).contains("written by etcd 3." + lastMinor, why);
         }
     }
 
@@ -55,7 +55,8 @@ final class DataVersionTest {
                 database,
                 "\0clusterVersion3.4.0\0" + "\0".repeat((1 << 20) - 30) + "clusterVersion3.5.0\0");
         assertThat(data().whyNot(program(5, 16))).isNull();
-        assertThat(data().whyNot(program(6, 7))).contains("of etcd 3.5 and", "3.5.26 or later");
+        assertThat(data().whyNot(program(6, 7)))
+                .contains("written by etcd 3.5, but", "3.5.26 or later");
         assertThat(data().whyNot(program(7, 0))).contains("to 3.6 first");
     }
 }

@@ -97,7 +97,7 @@ final class NodeCertificatesTest {
                         directory, new ClusterSecret(SECRET, "demo"), () -> now, "openssl-missing");
         assertThatThrownBy(() -> node.renew(List.of()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("program openssl")
+                .hasMessageContaining("openssl binary")
                 .hasMessageContaining("install");
     }
 }

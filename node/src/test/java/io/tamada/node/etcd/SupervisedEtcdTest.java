@@ -191,7 +191,8 @@ final class SupervisedEtcdTest {
             assertThat(node.etcd.stopWithTimeout(Duration.ofSeconds(40))).isTrue();
             assertThat(node.etcd.observe().disk()).isEqualTo(DataState.DATA);
             node.etcd.createCluster(node.address);
-            assertThat(node.etcd.observe().lastError()).contains("data of a member already");
+            assertThat(node.etcd.observe().lastError())
+                    .contains("already contains the data of a member");
             assertThat(node.etcd.setAside("removed by 2222")).isTrue();
             assertThat(node.etcd.observe().disk()).isEqualTo(DataState.EMPTY);
             Path aside = node.directory.resolve("etcd/set-aside");
