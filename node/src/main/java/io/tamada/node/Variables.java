@@ -47,7 +47,7 @@ final class Variables {
             return value.isEmpty() ? null : value;
         }
         if (!value.isEmpty()) {
-            wrong(name, name + FILE_SUFFIX + " as well", "only one of the two");
+            wrong(name, name + FILE_SUFFIX + " as well", "one of the two");
             return null;
         }
         try {

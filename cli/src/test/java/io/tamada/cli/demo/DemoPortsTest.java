@@ -44,7 +44,7 @@ final class DemoPortsTest {
     @Test
     void aMachineWithoutFreePortsIsAClearFailure() {
         assertThatThrownBy(() -> DemoPorts.choose(1, _ -> false))
-                .hasMessage("no free port for read-write from 5432 on");
+                .hasMessage("found no free port for read-write at or above 5432");
     }
 
     @Test

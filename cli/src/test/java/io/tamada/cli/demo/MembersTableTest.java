@@ -26,10 +26,10 @@ final class MembersTableTest {
         assertThat(String.join("\n", MembersTable.render(rows(CLUSTER, null))))
                 .isEqualTo(
                         """
-                          MEMBER  ROLE     STATE                TIMELINE  LAG          POSTGRESQL      REST
-                          node1   replica  streaming            2         1,048,576 B  127.0.0.1:5442  127.0.0.1:8008
-                          node2   leader   running              2         -            127.0.0.1:5443  127.0.0.1:8009
-                          node3   replica  starting             -         unknown      127.0.0.1:5444  127.0.0.1:8010
+                          MEMBER  ROLE     STATE                    TIMELINE  LAG          POSTGRESQL      REST
+                          node1   replica  streaming                2         1,048,576 B  127.0.0.1:5442  127.0.0.1:8008
+                          node2   leader   running                  2         -            127.0.0.1:5443  127.0.0.1:8009
+                          node3   replica  starting                 -         unknown      127.0.0.1:5444  127.0.0.1:8010
                           node4   -        killed, restarts in 7 s  -         -            127.0.0.1:5445  127.0.0.1:8011\
                         """);
     }
