@@ -23,7 +23,7 @@ final class NodeFile {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,
                     file
-                            + " already exists and may hold the only copy of its passwords;"
+                            + " exists already and may hold the only copy of its passwords;"
                             + " specify a new file, or use --force to replace it");
         }
     }
