@@ -2,9 +2,11 @@ package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.settings.SettingDefinition;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `host:port` in the forms Patroni accepts: IPv6 in brackets, and for PostgreSQL several
 /// comma-separated hosts before one port.
@@ -100,8 +102,8 @@ final class Addresses {
                             section.key("connect_address"),
                             (given ? "" : "found nothing, so ")
                                     + published
-                                    + " is published, where no other machine can connect; expected"
-                                    + " this machine's address");
+                                    + " is published, which other machines cannot connect to; expected the"
+                                    + " address of this machine");
         }
     }
 

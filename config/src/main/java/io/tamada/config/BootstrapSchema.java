@@ -6,6 +6,7 @@ import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.ValueShape;
+
 import java.util.List;
 
 /// Declares the settings of the section `bootstrap`.
@@ -21,7 +22,7 @@ final class BootstrapSchema {
                             """
                             Specifies how the data directory of a new cluster is created. A value
                             other than `initdb` names a mapping under `bootstrap` that defines [a
-                            custom method](hooks.md#a-new-cluster-out-of-a-backup).
+                            custom method](../how-to/hooks.md).
                             """);
 
     static final SettingDefinition<Void> DCS =

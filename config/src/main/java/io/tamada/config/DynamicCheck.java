@@ -2,6 +2,7 @@ package io.tamada.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.Warnings;
@@ -9,15 +10,17 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.postgres.hooks.Scripts;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Validates a dynamic configuration, such as `bootstrap.dcs`, against [ClusterSettings]. The
 /// values are checked by the codec that later reads them from etcd, and are not changed here.
 final class DynamicCheck {
 
-    private static final String REMOVE = "remove it, or keep this cluster on Patroni";
+    private static final String REMOVE = "remove the setting, or keep this cluster on Patroni";
 
     private DynamicCheck() {}
 
@@ -25,7 +28,7 @@ final class DynamicCheck {
         Section section = document.describedBy(ClusterSettings.schema(), "");
         section.warn(
                 ClusterSettings.PRIMARY_RACE_BACKOFF,
-                "in no release of Patroni yet: the race begins at once, ignored");
+                "not supported, ignored; the leader race always begins immediately");
         pause(section);
         section.section(ClusterSettings.STANDBY_CLUSTER).warnAboutTheRest();
         postgresql(section.section("postgresql"));
@@ -73,7 +76,7 @@ final class DynamicCheck {
             String json = new ObjectMapper().writeValueAsString(YamlValue.plainMap(section.tree()));
             return ClusterConfigCodec.decode(Bytes.utf8(json), wrong);
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("scalars always have a JSON form", impossible);
+            throw new IllegalStateException("cannot write scalar values as JSON", impossible);
         }
     }
 
@@ -123,7 +126,7 @@ final class DynamicCheck {
             ParameterCheck.check(section, entry.getKey(), entry.getValue());
         }
         for (var setting : ClusterSettings.SETTINGS_BY_ROLE) {
-            section.warn(setting, "settings by role are in no release of Patroni yet, ignored");
+            section.warn(setting, "settings by role are not supported, ignored");
         }
         Scripts _ = ScriptsReader.read(section);
         List<String> _ = PostgresqlReader.baseBackup(section);

@@ -1,12 +1,14 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `etcd3`.
 final class EtcdReader {
@@ -24,9 +26,9 @@ final class EtcdReader {
         if (byOlderName) {
             root.warn(
                     EtcdSchema.OLDER_SECTION,
-                    "read as etcd3, because Tamada speaks etcd's v3 API; patronictl needs the name"
-                            + " etcd3 to see this cluster");
-            section.refuse(EtcdSchema.SRV.name(), "name the section etcd3");
+                    "read as etcd3, because Tamada uses the v3 API of etcd; patronictl needs"
+                            + " the name etcd3 to see this cluster");
+            section.refuse(EtcdSchema.SRV.name(), "rename the section to etcd3");
         }
         Url url = url(section);
         List<HostPort> hosts = url == null ? hosts(section) : List.of(url.address());
@@ -115,12 +117,12 @@ final class EtcdReader {
                 .error(
                         value.origin(),
                         section.key(setting.name()),
-                        "another text",
+                        "an invalid URL",
                         "http://host:port or https://host:port");
         return new Url("http", new HostPort("localhost", CLIENT_PORT), null, null);
     }
 
-    /// Reports missing endpoints, unless another store or an invalid host has been reported.
+    /// Reports missing endpoints, unless another DCS or an invalid host has been reported.
     private static void reportMissing(Section root, Section section, boolean given) {
         boolean otherStore = !given && EtcdSchema.OTHER_STORES.stream().anyMatch(root::has);
         boolean badHosts = section.has(EtcdSchema.HOST) || section.has(EtcdSchema.HOSTS);

@@ -1,12 +1,14 @@
 package io.tamada.config;
 
 import io.tamada.platform.settings.SettingsSchema;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Suggests the key that a misspelled or misplaced key was meant to be. It receives the keys of
 /// each section that was read, which come from the schema and from the names that the user has
@@ -24,7 +26,7 @@ final class KnownKeys {
         if (section.matches("bootstrap|postgresql")
                 && value instanceof YamlValue.Mapping user
                 && user.entries().containsKey("password")) {
-            return "; a user to create belongs in bootstrap.users." + key;
+            return "; define a role to create under bootstrap.users." + key;
         }
         String nearest = elsewhere(section, key, value);
         String here = NearestKey.to(key, sections.getOrDefault(section, Set.of()));
@@ -36,7 +38,7 @@ final class KnownKeys {
         }
         boolean ofServer = section.equals("postgresql") || section.endsWith(".postgresql");
         return ofServer && value instanceof YamlValue.Scalar
-                ? "; a parameter of PostgreSQL belongs in "
+                ? "; a PostgreSQL parameter belongs in "
                         + SettingsSchema.key(section, "parameters." + key)
                 : "";
     }

@@ -1,6 +1,9 @@
 package io.tamada.config;
 
 import io.tamada.platform.log.LogSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `log`.
 final class LogReader {
@@ -92,7 +94,10 @@ final class LogReader {
                             LogSchema.FORMAT.requireDefault(), LogSettings.DEFAULTS.jsonFields());
             case YamlValue.Scalar scalar -> {
                 if (scalar.text().indexOf("%(") < 0) {
-                    section.wrong(LogSchema.FORMAT.name(), scalar, "places such as %(message)s");
+                    section.wrong(
+                            LogSchema.FORMAT.name(),
+                            scalar,
+                            "a format with placeholders such as %(message)s");
                 }
                 yield new LogFormat(scalar.text(), places(scalar.text()));
             }

@@ -1,12 +1,14 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `tamada.node`, and derives the settings that the file omits: the passwords, which are the
 /// same on every node, and the endpoints of the managed etcd.
@@ -40,7 +42,8 @@ final class NodeReader {
         int length = secret == null ? 0 : secret.reveal().length();
         if (value == null) {
             section.missing(
-                    TamadaSchema.NODE_SECRET, "the cluster's secret, the same on every node");
+                    TamadaSchema.NODE_SECRET,
+                    "the cluster secret, which is the same on every node");
         } else if (secret != null && length < TamadaSettings.Node.MINIMUM_SECRET_LENGTH) {
             section.problems()
                     .error(
@@ -72,7 +75,7 @@ final class NodeReader {
         if (Addresses.isEverywhere(published)) {
             restapi.missing(
                     RestSchema.CONNECT_ADDRESS,
-                    "where other nodes reach this one, because it is a node");
+                    "the address at which other nodes reach this node, because tamada.node is set");
         }
     }
 

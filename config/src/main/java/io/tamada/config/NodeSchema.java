@@ -141,7 +141,7 @@ public final class NodeSchema {
                     .needsRestart()
                     .describedAs(
                             """
-                            Controls the use of [the kernel watchdog](fencing.md#the-watchdog). With
+                            Controls the use of [the kernel watchdog](../concepts/fencing.md). With
                             `automatic`, it is used if it is available. With `required`, this member
                             cannot be the leader without it.
                             """);

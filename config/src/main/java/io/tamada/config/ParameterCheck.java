@@ -23,7 +23,11 @@ final class ParameterCheck {
         String key = section.key("parameters." + name);
         if (!name.matches("[A-Za-z_][A-Za-z0-9_$]*+(?:\\.[A-Za-z_][A-Za-z0-9_$]*+)*+")) {
             section.problems()
-                    .error(value.origin(), key, "this name", "the name of a PostgreSQL parameter");
+                    .error(
+                            value.origin(),
+                            key,
+                            "an invalid name",
+                            "the name of a PostgreSQL parameter");
             return;
         }
         Integer minimum = MINIMUM.get(name);

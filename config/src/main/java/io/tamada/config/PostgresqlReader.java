@@ -3,6 +3,9 @@ package io.tamada.config;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `postgresql`. Settings that the dynamic configuration also has are read by their
 /// definitions in [ClusterSettings].
@@ -57,7 +59,7 @@ final class PostgresqlReader {
         Section authentication = section.section("authentication");
         section.warn(
                 PostgresqlSchema.CONFIG_BASE_NAME,
-                "the files are called postgresql.conf and postgresql.base.conf, ignored");
+                "ignored, because the files are always named postgresql.conf and postgresql.base.conf");
         SortedMap<String, String> recovery = texts(section.scalars(ClusterSettings.RECOVERY_CONF));
         PostgresqlSettings settings =
                 new PostgresqlSettings(
@@ -114,10 +116,10 @@ final class PostgresqlReader {
         if (directory != null && !Files.isExecutable(directory.resolve("postgres"))) {
             section.warn(
                     PostgresqlSchema.BIN_DIR,
-                    "found no program postgres in "
+                    "found no postgres executable in "
                             + directory
-                            + " on this machine; expected the directory that has postgres,"
-                            + " initdb and pg_basebackup: no agent starts without them");
+                            + " on this machine; expected the directory that contains postgres, initdb"
+                            + " and pg_basebackup, which the agent needs to start");
         }
         return directory;
     }
@@ -139,7 +141,10 @@ final class PostgresqlReader {
             if (name.indexOf('/') >= 0) {
                 section.wrong(program, value, "a file name, without a directory");
             } else if (program.equals(POSTGRES) && !name.equals(POSTGRES)) {
-                section.wrong(program, value, "postgres: by this name its processes are fenced");
+                section.wrong(
+                        program,
+                        value,
+                        "postgres, because fencing finds the server's processes by this name");
             } else {
                 names.put(program, name);
             }
@@ -151,7 +156,7 @@ final class PostgresqlReader {
     private static PostgresqlSettings.DatabaseLogin replication(Section authentication) {
         LoginSchema schema = PostgresqlSchema.REPLICATION;
         Section section = authentication.section(schema.role());
-        section.required(schema.username(), "the user that standbys replicate as");
+        section.required(schema.username(), "the name of the replication user");
         return login(section, schema);
     }
 
@@ -189,8 +194,8 @@ final class PostgresqlReader {
                         .warning(
                                 entry.getValue().origin(),
                                 section.key("parameters." + entry.getKey()),
-                                "is the same for all members, so only the dynamic configuration"
-                                        + " counts (bootstrap.dcs for a new cluster), ignored");
+                                "ignored here, because it must be the same on all members; set it in the"
+                                        + " dynamic configuration (bootstrap.dcs for a new cluster)");
             }
         }
         return texts(written);
@@ -209,7 +214,8 @@ final class PostgresqlReader {
 
     private static PostgresqlSettings.Overrides overrides(Section section) {
         section.warn(
-                PostgresqlSchema.USE_SLOTS, "counts only in the dynamic configuration, ignored");
+                PostgresqlSchema.USE_SLOTS,
+                "ignored here, because it takes effect only in the dynamic configuration");
         return new PostgresqlSettings.Overrides(
                 section.find(ClusterSettings.USE_PG_REWIND),
                 section.find(ClusterSettings.REMOVE_ON_REWIND_FAILURE),

@@ -1,6 +1,7 @@
 package io.tamada.config;
 
 import io.tamada.platform.settings.SettingsSchema;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -42,7 +43,7 @@ public final class Problems {
         errors.add(
                 new Line(
                         origin,
-                        prefix(key) + "found " + found + ", which is not built yet: " + why));
+                        prefix(key) + "found " + found + ", which is not supported: " + why));
     }
 
     void warning(Origin origin, String key, String text) {

@@ -3,9 +3,11 @@ package io.tamada.config;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.rest.tls.CipherList;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Reads `restapi`.
 final class RestReader {
@@ -54,11 +56,12 @@ final class RestReader {
             section.warn(
                     RestSchema.CIPHERS,
                     (list.unknown().isEmpty()
-                                    ? "it names no suite"
-                                    : "not understood: " + String.join(", ", list.unknown()))
-                            + "; expected suites by their names, such as"
-                            + " ECDHE-RSA-AES256-GCM-SHA384"
-                            + (list.suites().isEmpty() ? "; the JVM's own choice is used" : ""));
+                                    ? "found no cipher suite"
+                                    : "unknown cipher suites: " + String.join(", ", list.unknown()))
+                            + "; expected names of cipher suites, such as ECDHE-RSA-AES256-GCM-SHA384"
+                            + (list.suites().isEmpty()
+                                    ? "; the default cipher suites of the JVM are used"
+                                    : ""));
         }
     }
 
@@ -83,7 +86,9 @@ final class RestReader {
         int colon = text.indexOf(':');
         if (colon <= 0) {
             section.missing(
-                    "authentication", "a section with username and password; auth has none");
+                    "authentication",
+                    "a section with username and password, because restapi.auth is not of the"
+                            + " form user:password");
             return null;
         }
         return new RestSettings.RestCredentials(
@@ -101,7 +106,8 @@ final class RestReader {
                     RestSchema.CERTFILE, "a certificate, because restapi.verify_client is set");
         } else if (settings.tls().cafile() == null) {
             section.missing(
-                    RestSchema.CAFILE, "a file of authorities, because verify_client is set");
+                    RestSchema.CAFILE,
+                    "a file with CA certificates, because restapi.verify_client is set");
         }
     }
 

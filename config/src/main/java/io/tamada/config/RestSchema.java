@@ -5,6 +5,7 @@ import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
+
 import java.util.List;
 
 /// Declares the settings of the section `restapi`.
@@ -92,7 +93,7 @@ final class RestSchema {
                     .describedAs(
                             """
                             Specifies the user name for HTTP basic authentication of [requests that
-                            change something](security.md#the-rest-api).
+                            change something](../how-to/passwords-and-certificates.md).
                             """);
 
     static final SettingDefinition<String> PASSWORD =

@@ -40,7 +40,7 @@ public final class SafeText {
     /// Returns the text in quotes, or a placeholder if it may contain a secret.
     public static String text(String text) {
         return SECRET_TEXT.matcher(shortened(text)).matches()
-                ? "text that may hold a password"
+                ? "text that may contain a password"
                 : "'" + printable(text) + "'";
     }
 

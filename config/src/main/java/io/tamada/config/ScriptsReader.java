@@ -4,6 +4,9 @@ import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +15,6 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the user's commands from `postgresql` and `bootstrap`.
 final class ScriptsReader {
@@ -124,7 +126,7 @@ final class ScriptsReader {
         String command = own.find(BootstrapSchema.METHOD_COMMAND);
         if (command == null || command.isBlank()) {
             own.missing(
-                    BootstrapSchema.METHOD_COMMAND, "the command that makes the data directory");
+                    BootstrapSchema.METHOD_COMMAND, "the command that creates the data directory");
             return null;
         }
         SortedMap<String, String> recovery = new TreeMap<>();

@@ -4,6 +4,9 @@ import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
+
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -15,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// One mapping of a YAML document, from which the readers take settings by their definitions. An
 /// invalid value is recorded as a problem and the default is used, so that one run reports all
@@ -169,8 +171,8 @@ final class Section {
                             value,
                             duration.parse(written),
                             duration.allowsZero()
-                                    ? "a length of time such as 60 or 1min"
-                                    : "a length of time above zero, such as 60 or 1min");
+                                    ? "a duration such as 60 or 1min"
+                                    : "a duration above zero, such as 60 or 1min");
             case SettingType.SizeType size ->
                     checked(name, value, size.parse(written), "a number of bytes, such as 10GB");
             case SettingType.ChoiceType<?> choice ->
@@ -207,7 +209,7 @@ final class Section {
         if (!UNMEANT.matcher(text).find()) {
             return text;
         }
-        wrong(name, value, "no blank, line end or invisible character at its ends");
+        wrong(name, value, "no space, line break or invisible character at the start or end");
         return text.strip();
     }
 
@@ -215,12 +217,10 @@ final class Section {
     /// quotation marks that `docker run --env-file` keeps. Patroni also uses both literally.
     private void warnAboutLeftovers(String name, String text) {
         if (VARIABLE.matcher(text).find()) {
-            warn(
-                    name,
-                    "is taken as it is written: nobody puts a value in the place of ~ or ${...}");
+            warn(name, "is used literally: ~ and ${...} are not expanded");
         }
         if (text.matches("\"[^\"]+\"|'[^']+'")) {
-            warn(name, "has quotation marks around it, which count as a part of it");
+            warn(name, "is enclosed in quotation marks, which become part of the value");
         }
     }
 
@@ -261,8 +261,8 @@ final class Section {
         } else if (UNMEANT.matcher(line).find()) {
             warn(
                     name,
-                    "begins or ends with a blank, a typographic quotation mark or an invisible"
-                            + " character, which counts as a part of it");
+                    "begins or ends with a space, a typographic quotation mark or an"
+                            + " invisible character, which becomes part of the value");
         }
         return new Secret(line);
     }
@@ -277,7 +277,9 @@ final class Section {
         if (mapping.entries().get(name) instanceof YamlValue.Scalar(var origin, _, String text)
                 && text.isEmpty()) {
             problems.warning(
-                    origin, key(name), "has no value; one that begins with # or & needs quotes");
+                    origin,
+                    key(name),
+                    "has no value; a value that begins with # or & needs quotes");
         }
     }
 
@@ -360,13 +362,13 @@ final class Section {
             for (YamlValue item : list.items()) {
                 String text = item instanceof YamlValue.Scalar scalar ? textOf(scalar) : null;
                 if (text == null) {
-                    problems.error(item.origin(), key(name), item, "a list of texts");
+                    problems.error(item.origin(), key(name), item, "a list of strings");
                 } else {
                     texts.add(text);
                 }
             }
         } else {
-            wrong(name, value, "a list of texts");
+            wrong(name, value, "a list of strings");
         }
         return Collections.unmodifiableList(texts);
     }

@@ -3,11 +3,13 @@ package io.tamada.config;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.platform.settings.SettingDefinition;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Reads [AgentSettings] from a YAML file in the format of Patroni and from the environment.
 public final class SettingsReader {
@@ -62,15 +64,16 @@ public final class SettingsReader {
         if (!name.matches("[ -~]{1,63}")) {
             root.warn(
                     NodeSchema.NAME,
-                    "this member cannot be a synchronous standby: PostgreSQL changes names of more than"
-                            + " 63 bytes or of other characters than those of ASCII");
+                    "this member cannot be a synchronous standby, because PostgreSQL alters"
+                            + " names that are longer than 63 bytes or contain non-ASCII characters");
         }
         if (!root.has(EtcdSchema.SECTION) && !root.has(EtcdSchema.OLDER_SECTION)) {
             for (String other : EtcdSchema.OTHER_STORES) {
-                root.refuse(other, "the only store is etcd with its v3 API, see etcd3");
+                root.refuse(
+                        other, "the only supported DCS is etcd with its v3 API; configure etcd3");
             }
         }
-        root.refuse(NodeSchema.CITUS.name(), "remove it, or keep this cluster on Patroni");
+        root.refuse(NodeSchema.CITUS.name(), "remove the setting, or keep this cluster on Patroni");
         PostgresqlSettings postgresql = PostgresqlReader.read(root.section("postgresql"));
         String namespace = namespace(root);
         // An invalid name has been reported, so no agent starts with this placeholder.

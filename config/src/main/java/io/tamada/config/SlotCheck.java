@@ -1,6 +1,7 @@
 package io.tamada.config;
 
 import io.tamada.platform.settings.ClusterSettings;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,8 +28,8 @@ final class SlotCheck {
                         .warning(
                                 slot.getValue().origin(),
                                 slots.key(slot.getKey()),
-                                "there will be no such slot: a name has up to 63 lower case letters,"
-                                        + " digits and underscores");
+                                "this slot will not be created: a slot name consists of up to 63"
+                                        + " lowercase letters, digits and underscores");
             } else if (slot.getValue() instanceof YamlValue.Mapping) {
                 slot(slots.section(slot.getKey()));
             } else if (!isFalse(slot.getValue())) {

@@ -2,6 +2,7 @@ package io.tamada.config;
 
 import io.tamada.core.member.MemberTags;
 import io.tamada.platform.settings.SettingDefinition;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,7 +65,7 @@ final class TagReader {
             if (!declared.contains(name) && NearestKey.isAlike(name, known)) {
                 section.warn(
                         name,
-                        "a tag of your own, which restricts nothing; nearest known tag: "
+                        "treated as a custom tag, which Tamada does not act on; nearest known tag: "
                                 + section.key(known));
                 return;
             }

@@ -5,6 +5,7 @@ import io.tamada.platform.settings.SettingCatalog;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
+
 import java.util.List;
 
 /// Declares the built-in settings of the section `tamada`, which Patroni does not have.
@@ -19,7 +20,7 @@ final class TamadaSchema {
                     .variable("TAMADA_GUARD")
                     .describedAs(
                             """
-                            Controls [the guard](fencing.md#the-guard), a separate process that
+                            Controls [the guard](../concepts/fencing.md), a separate process that
                             stops the primary if the agent fails. With `automatic`, the member
                             continues if the guard cannot run. With `required`, it cannot be the
                             leader without the guard.
@@ -34,7 +35,7 @@ final class TamadaSchema {
                             Specifies the cluster secret, which proves that a node belongs to the
                             cluster. It must have at least 16 characters and be the same on every
                             node. It is required if the mapping
-                            [`tamada.node`](configuration.md#a-whole-node) is present.
+                            [`tamada.node`](../how-to/configure.md) is present.
                             """);
 
     static final SettingDefinition<List<String>> NODE_HOSTS =
@@ -71,7 +72,7 @@ final class TamadaSchema {
                     .describedAs(
                             """
                             Lists the kinds of events that are sent to this
-                            [webhook](events.md#webhooks). If the list is empty, all events are
+                            [webhook](../how-to/webhooks.md). If the list is empty, all events are
                             sent.
                             """);
 
@@ -112,8 +113,9 @@ final class TamadaSchema {
                     .needsRestart()
                     .describedAs(
                             """
-                            Specifies the port of this node's read-write [pooler](pooling.md). The
-                            read-only pooler listens on the next port.
+                            Specifies the port of this node's read-write
+                            [pooler](../how-to/pooling.md). The read-only pooler listens on the next
+                            port.
                             """);
 
     static final SettingDefinition<String> POOLER_PROGRAM =

@@ -60,7 +60,7 @@ final class ToolOptions {
                             item.origin(),
                             section.key(key),
                             item,
-                            "an option's name, or one pair name: value");
+                            "the name of an option, or a single name: value pair");
         }
     }
 
@@ -99,7 +99,7 @@ final class ToolOptions {
                             origin,
                             section.key(key),
                             SafeText.text(option),
-                            "the long name of an option, without dashes before it");
+                            "the long name of an option, without leading dashes");
             return false;
         }
         if (reserved.test(text)) {

@@ -1,6 +1,9 @@
 package io.tamada.config;
 
 import io.tamada.core.cluster.EventKind;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -10,7 +13,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// One entry of `tamada.webhooks`, to which events are sent.
 ///
@@ -34,7 +36,8 @@ public record Webhook(
             List<String> known = Stream.of(EventKind.values()).map(EventKind::label).toList();
             List<String> kinds = one.texts(TamadaSchema.WEBHOOK_KINDS);
             if (!known.containsAll(kinds)) {
-                one.wrongBelow(TamadaSchema.WEBHOOK_KINDS.name(), "some of " + known);
+                one.wrongBelow(
+                        TamadaSchema.WEBHOOK_KINDS.name(), "event kinds from the list " + known);
             }
             WebhookFormat format = one.get(TamadaSchema.WEBHOOK_FORMAT);
             hooks.add(new Webhook(name, url(one), format, key(one), kinds));
@@ -46,7 +49,7 @@ public record Webhook(
     private static Secret url(Section section) {
         Secret url = section.secret(TamadaSchema.WEBHOOK_URL);
         if (url == null) {
-            section.missing(TamadaSchema.WEBHOOK_URL, "where events are sent");
+            section.missing(TamadaSchema.WEBHOOK_URL, "the URL to which events are sent");
             return new Secret("");
         }
         if (!isUrl(url.reveal())) {
@@ -91,6 +94,6 @@ public record Webhook(
 
     private static void refuse(Section section, String name, String expected) {
         Origin origin = Objects.requireNonNull(section.value(name)).origin();
-        section.problems().error(origin, section.key(name), "something else", expected);
+        section.problems().error(origin, section.key(name), "an invalid value", expected);
     }
 }

@@ -1,17 +1,5 @@
 package io.tamada.config;
 
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -27,6 +15,19 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.Schema;
+
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Parses YAML into a tree with line numbers, and records syntax errors as problems. The messages
 /// never quote the file, because the faulty line may contain a password.
@@ -103,7 +104,11 @@ final class YamlReader {
             }
             return text(TextFile.read(path), path.toString());
         } catch (CharacterCodingException _) {
-            problems.error(new Origin(path.toString(), 0), "", "other bytes", "UTF-8 text");
+            problems.error(
+                    new Origin(path.toString(), 0),
+                    "",
+                    "bytes that are not valid UTF-8",
+                    "UTF-8 text");
         } catch (IOException e) {
             unreadable(path, e);
         }
@@ -200,7 +205,8 @@ final class YamlReader {
 
         YamlValue read(Node node, Origin origin, String path, int depth) {
             if (depth > MAXIMUM_DEPTH) {
-                problems.error(origin, path, "too many levels", "at most " + MAXIMUM_DEPTH);
+                problems.error(
+                        origin, path, "too many levels of nesting", "at most " + MAXIMUM_DEPTH);
                 return new YamlValue.Scalar(origin, null, "");
             }
             if (!UNDERSTOOD.contains(node.getTag())) {
@@ -230,8 +236,8 @@ final class YamlReader {
                 problems.error(
                         origin,
                         path,
-                        "a tag (!...) that only another program understands",
-                        "the value itself, in quotes if it begins with !");
+                        "an unsupported YAML tag (!...)",
+                        "a plain value, in quotes if it begins with !");
             }
         }
 
@@ -261,7 +267,7 @@ final class YamlReader {
                     problems.error(
                             here,
                             path,
-                            "'" + word + "' without a colon and a blank behind it",
+                            "'" + word + "' without a colon and a space after it",
                             word + ": value");
                     continue;
                 }
@@ -275,9 +281,9 @@ final class YamlReader {
                         problems.warning(
                                 here,
                                 full,
-                                "written a second time (first on line "
+                                "duplicate key (first on line "
                                         + before.origin().line()
-                                        + "); the last one counts");
+                                        + "); the last value is used");
                     }
                 }
             }

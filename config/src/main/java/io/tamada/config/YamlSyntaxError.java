@@ -1,11 +1,12 @@
 package io.tamada.config;
 
-import java.util.List;
-import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+import java.util.List;
+import java.util.regex.Pattern;
 
 /// Describes a YAML syntax error for the author of the text. The parser's own messages are hard to
 /// understand, name the line where parsing stopped, and quote the text, which may be a password.
@@ -33,7 +34,7 @@ record YamlSyntaxError(int line, String found, String expected) {
         for (int i = 0; i < lines.size(); i++) {
             if (TEMPLATE.matcher(QUOTED.matcher(lines.get(i)).replaceAll("")).find()) {
                 return new YamlSyntaxError(
-                        i + 1, "a place of a template that nobody has filled in", "the value");
+                        i + 1, "a template placeholder that was not filled in", "a value");
             }
         }
         if (e instanceof ReaderException reader) {
@@ -44,7 +45,7 @@ record YamlSyntaxError(int line, String found, String expected) {
                                     0, Math.min(reader.getPosition(), count(text))));
             return new YamlSyntaxError(
                     (int) before.chars().filter(c -> c == '\n').count() + 1,
-                    "a character that is no text (U+%04X)".formatted(reader.getCodePoint()),
+                    "a non-printable character (U+%04X)".formatted(reader.getCodePoint()),
                     "a text file");
         }
         if (!(e instanceof MarkedYamlEngineException marked)) {
@@ -55,7 +56,7 @@ record YamlSyntaxError(int line, String found, String expected) {
         for (int i = Math.max(0, Math.min(from, at - 1)); i <= at && i < lines.size(); i++) {
             if (OTHER_BLANK.matcher(QUOTED.matcher(lines.get(i)).replaceAll("")).find()) {
                 return new YamlSyntaxError(
-                        i + 1, "a no-break space or another blank of its kind", "plain spaces");
+                        i + 1, "a no-break space or a similar Unicode space", "plain spaces");
             }
             if (lines.get(i).matches("\\s*\\t.*")) {
                 return new YamlSyntaxError(
@@ -80,7 +81,7 @@ record YamlSyntaxError(int line, String found, String expected) {
     static YamlSyntaxError needsQuotes(int line, char first) {
         return new YamlSyntaxError(
                 line,
-                "a text that begins with " + first + " and so needs quotes",
+                "an unquoted value that begins with " + first + ", a special character in YAML",
                 "'" + first + "...'");
     }
 
@@ -91,17 +92,19 @@ record YamlSyntaxError(int line, String found, String expected) {
         if (problem.contains("escape character") || problem.contains("hexadecimal")) {
             return new YamlSyntaxError(
                     at + 1,
-                    "a \\ in double quotes that means nothing to YAML",
+                    "an invalid \\ escape sequence in double quotes",
                     "single quotes around the text");
         }
         if (context.contains("quoted scalar")) {
             return new YamlSyntaxError(
-                    from + 1, "a quotation mark without its end", "one at both ends");
+                    from + 1,
+                    "an unclosed quotation mark",
+                    "a quotation mark at both ends of the value");
         }
         if (context.contains("flow")) {
             return new YamlSyntaxError(
                     from + 1,
-                    "a { or [ that does not end, or lacks a comma",
+                    "a { or [ that is not closed, or a missing comma",
                     "{key: value, key: value} or [value, value]");
         }
         if (context.contains("simple key")) {
@@ -115,23 +118,23 @@ record YamlSyntaxError(int line, String found, String expected) {
         String line = at < lines.size() ? QUOTED.matcher(lines.get(at)).replaceAll("''") : "";
         if (problem.contains("mapping values") && line.matches(".*:\\s.*:(\\s.*|$)")) {
             return new YamlSyntaxError(
-                    at + 1, "a second colon with a blank behind it", "quotes around the value");
+                    at + 1, "a second colon followed by a space", "quotes around the value");
         }
         if (problem.contains("<scalar>") && line.contains("''")) {
             return new YamlSyntaxError(
                     at + 1,
-                    "text behind a closing quotation mark",
-                    "quotes around the whole value, and '' for a ' in it");
+                    "text after a closing quotation mark",
+                    "quotes around the whole value, with '' for each ' inside it");
         }
         return new YamlSyntaxError(
                 at + 1,
-                "a line that does not fit the indentation of those above it",
-                "key: value, with keys of one section one below the other");
+                "a line whose indentation does not match the lines above it",
+                "key: value, with the same indentation for all keys of a section");
     }
 
     private static YamlSyntaxError withoutColon(int line) {
         return new YamlSyntaxError(
-                line, "a line that has no colon with a blank behind it", "key: value");
+                line, "a line without a colon followed by a space", "key: value");
     }
 
     /// For an unterminated construct, the parser reports a position after the last line.

@@ -3,6 +3,14 @@ package io.tamada.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,13 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What people write by mistake, save with their editors, or have from other tools: one change
 /// each against a file that is right.
@@ -75,26 +76,36 @@ class FilesAsPeopleHaveThemTest {
                 arguments(
                         "password: good}\n    repl",
                         "password:s3cret}\n    repl",
-                        "16: .*found 'password' without a colon and a blank"),
+                        "16: .*found 'password' without a colon and a space"),
                 // What YAML takes for something else.
-                arguments(LOGIN, login("!s3cret"), "18: " + PASSWORD + ": .* begins with ! and"),
-                arguments(LOGIN, login("!vault |\n        s3cret"), "18: .*: found a tag"),
-                arguments(LOGIN, login("*s3cret"), "18: .* begins with \\* and so needs quotes"),
-                arguments(LOGIN, login("%s3cret"), "18: .* begins with % and so needs quotes"),
-                arguments(LOGIN, login("@s3cret"), "18: .* begins with @ and so needs quotes"),
-                arguments(LOGIN, login("`s3cret"), "18: .* begins with ` and so needs quotes"),
-                arguments(LOGIN, login("'s3'cret'"), "18: .* behind a closing quotation mark"),
-                arguments(LOGIN, login("'s3cret"), "18: .* quotation mark without its end"),
+                arguments(
+                        LOGIN,
+                        login("!s3cret"),
+                        "18: " + PASSWORD + ": .* begins with !, a special"),
+                arguments(
+                        LOGIN,
+                        login("!vault |\n        s3cret"),
+                        "18: .*: found an unsupported YAML tag"),
+                arguments(LOGIN, login("*s3cret"), "18: .* begins with \\*, a special character"),
+                arguments(LOGIN, login("%s3cret"), "18: .* begins with %, a special character"),
+                arguments(LOGIN, login("@s3cret"), "18: .* begins with @, a special character"),
+                arguments(LOGIN, login("`s3cret"), "18: .* begins with `, a special character"),
+                arguments(LOGIN, login("'s3'cret'"), "18: .* after a closing quotation mark"),
+                arguments(LOGIN, login("'s3cret"), "18: .* an unclosed quotation mark"),
                 arguments(LOGIN, login("\"s3\\cret\""), "18: .* in double quotes"),
                 arguments(LOGIN, login("a: s3cret"), "18: .*a second colon"),
                 arguments("listen: 10.0.0.1:5432", "listen: *:5432", "13: .* begins with \\*"),
                 arguments("work_mem: 8MB", "log_line_prefix: %m [%p]", "19: .* begins with %"),
                 arguments("    ttl: 30", "    ttl:\u00A030", "9: found a no-break space"),
                 arguments("    ttl: 30", "\t ttl: 30", "9: found a tab"),
-                arguments("    ttl: 30", "    ttl:30", "9: found a line that has no colon with"),
+                arguments(
+                        "    ttl: 30", "    ttl:30", "9: found a line without a colon followed by"),
                 arguments("name: node1", "name: {node1", "2: found a \\{"),
-                arguments("  data_dir:", "    data_dir:", "14: found a line that does not fit"),
-                arguments(LOGIN, login("{{ s3cret }}"), "18: found a place of a template"),
+                arguments(
+                        "  data_dir:",
+                        "    data_dir:",
+                        "14: found a line whose indentation does not match"),
+                arguments(LOGIN, login("{{ s3cret }}"), "18: found a template placeholder"),
                 // Another name would be another cluster, another path other data.
                 arguments("scope: demo", "scope: 'demo '", "1: scope: found 'demo '"),
                 arguments("scope: demo", "scope: \"demo\\r\"", "1: scope: found 'demo\\\\r'"),
@@ -221,7 +232,7 @@ class FilesAsPeopleHaveThemTest {
                     """
                     bootstrap: {dsc: {ttl: 20}} | bootstrap.dsc: .*: bootstrap.dcs
                     bootstrap: {postgresql: {}} | bootstrap.postgresql: .*: bootstrap.dcs.postgresql
-                    bootstrap: {admin: {password: x}} | bootstrap.admin: .* in bootstrap.users.admin
+                    bootstrap: {admin: {password: x}} | bootstrap.admin: .* under bootstrap.users.admin
                     bootstrap: {post_bootsrap: x} | .*: bootstrap.post_bootstrap
                     ttl: 20 | ttl: .*: bootstrap.dcs.ttl
                     initdb: [data-checksums] | initdb: .*: bootstrap.initdb
@@ -264,7 +275,7 @@ class FilesAsPeopleHaveThemTest {
         assertThat(SettingsText.warnings(with("listen: 10.0.0.1:5432", "listen: 127.0.0.1:5432")))
                 .singleElement()
                 .asString()
-                .contains("127.0.0.1:5432 is published, where no other machine can connect");
+                .contains("127.0.0.1:5432 is published, which other machines cannot connect to");
         String onOneMachine = GOOD.replace("10.0.0.1", "127.0.0.1");
         assertThat(SettingsText.warnings(onOneMachine)).isEmpty();
     }
@@ -274,7 +285,7 @@ class FilesAsPeopleHaveThemTest {
     void aVariableThatNobodyReplacesIsMentioned(String good, String variable) {
         assertThat(SettingsText.warnings(with(good, variable.replace("${PW}", "\"${PW}\""))))
                 .isNotEmpty()
-                .allMatch(line -> line.contains("is taken as it is written"));
+                .allMatch(line -> line.contains("is used literally"));
     }
 
     @Test
@@ -310,7 +321,7 @@ class FilesAsPeopleHaveThemTest {
                                                 "'s3cret'"))
                                 .warnings())
                 .hasSize(2)
-                .allMatch(line -> line.contains("has quotation marks around it"))
+                .allMatch(line -> line.contains("is enclosed in quotation marks"))
                 .noneMatch(line -> line.contains("s3cret"));
     }
 

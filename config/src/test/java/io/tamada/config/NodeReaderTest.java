@@ -3,15 +3,17 @@ package io.tamada.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.net.HostPort;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What follows from `tamada.node`.
 class NodeReaderTest {
@@ -118,6 +120,8 @@ class NodeReaderTest {
         assertThat(SettingsText.errors(yaml("one").replace("  connect_address: 10.0.0.3:8008", "")))
                 .singleElement()
                 .asString()
-                .contains("CONFIG.yml:", "restapi.connect_address: found nothing, expected where");
+                .contains(
+                        "CONFIG.yml:",
+                        "restapi.connect_address: found nothing, expected the address at which");
     }
 }

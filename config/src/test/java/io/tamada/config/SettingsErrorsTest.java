@@ -2,15 +2,16 @@ package io.tamada.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 
 class SettingsErrorsTest {
 
@@ -64,7 +65,7 @@ class SettingsErrorsTest {
                     bootstrap: {dcs: {tamada: {storage_timeout: soon}}} | tamada.storage_timeout
                     bootstrap: {dcs: {tamada: {slot_wal_budget: 0%}}} | tamada.slot_wal_budget
                     bootstrap: {dcs: {postgresql: {parameters: {max_connections: many}}}} | 'many'
-                    bootstrap: {dcs: {postgresql: {parameters: {'a b': 1}}}} | found this name
+                    bootstrap: {dcs: {postgresql: {parameters: {'a b': 1}}}} | found an invalid name
                     bootstrap: {initdb: data-checksums} | bootstrap.initdb: found 'data-checksums'
                     bootstrap: {initdb: [--encoding]} | bootstrap.initdb: found '--encoding'
                     bootstrap: {users: {u: {options: ["x; DROP"]}}} | bootstrap.users.u.options
@@ -104,7 +105,7 @@ class SettingsErrorsTest {
                 .singleElement()
                 .asString()
                 .startsWith("CONFIG.yml:14: " + key + ": ")
-                .contains("not built yet");
+                .contains("not supported");
     }
 
     @ParameterizedTest
@@ -141,7 +142,7 @@ class SettingsErrorsTest {
                 .asString()
                 .contains("postgresql.bin_name.postgres")
                 .contains("edb-postgres")
-                .contains("fenced");
+                .contains("fencing");
     }
 
     @Test
@@ -156,7 +157,7 @@ class SettingsErrorsTest {
                 .asString()
                 .contains("restapi.ciphers")
                 .contains("HIGH")
-                .contains("the JVM's own choice is used");
+                .contains("the default cipher suites of the JVM are used");
     }
 
     @Test
@@ -216,7 +217,7 @@ class SettingsErrorsTest {
                 .singleElement()
                 .asString()
                 .startsWith(
-                        "CONFIG.yml:9: postgresql.bin_dir: found no program postgres in"
+                        "CONFIG.yml:9: postgresql.bin_dir: found no postgres executable in"
                                 + " /nonexistent/bin on this machine; expected");
     }
 
@@ -226,8 +227,8 @@ class SettingsErrorsTest {
         assertThat(SettingsText.loaded(yaml).name().value()).isEqualTo("other");
         assertThat(SettingsText.warnings(yaml))
                 .containsExactly(
-                        "CONFIG.yml:14: name: written a second time (first on line 2); the last one"
-                                + " counts");
+                        "CONFIG.yml:14: name: duplicate key (first on line 2); the last value"
+                                + " is used");
     }
 
     @Test
@@ -286,7 +287,7 @@ class SettingsErrorsTest {
         assertThat(SettingsText.warnings(SettingsText.LEAST + slots))
                 .singleElement()
                 .asString()
-                .contains("dcs.slots.A-b: there will be no such slot");
+                .contains("dcs.slots.A-b: this slot will not be created");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.platform.log;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -87,7 +88,7 @@ final class LineLayout {
         try {
             return json.writeValueAsString(fields);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("texts cannot be written as JSON", e);
+            throw new IllegalStateException("cannot write a log record as JSON", e);
         }
     }
 

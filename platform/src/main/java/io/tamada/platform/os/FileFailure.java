@@ -17,8 +17,8 @@ public final class FileFailure {
         return switch (failure) {
             case AccessDeniedException denied -> denied.getFile() + ": permission denied";
             case NoSuchFileException absent -> absent.getFile() + ": no such file or directory";
-            case FileAlreadyExistsException there -> there.getFile() + ": exists already";
-            case NotDirectoryException file -> file.getFile() + ": is no directory";
+            case FileAlreadyExistsException there -> there.getFile() + ": already exists";
+            case NotDirectoryException file -> file.getFile() + ": not a directory";
             case FileSystemException other when other.getReason() == null ->
                     other.getFile() + ": " + other.getClass().getSimpleName();
             default -> {

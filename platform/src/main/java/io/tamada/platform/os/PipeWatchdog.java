@@ -1,5 +1,7 @@
 package io.tamada.platform.os;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
 
 /// Emulates a watchdog with a named pipe, like Patroni's `testing` driver, so that a configuration
 /// can be tested on a machine without a watchdog. Commands that a device would receive through
@@ -30,7 +31,7 @@ public final class PipeWatchdog implements WatchdogDevice {
             return path + " does not exist";
         }
         // A regular file is rejected because it would be overwritten.
-        return Files.isRegularFile(path) ? path + " is no named pipe" : null;
+        return Files.isRegularFile(path) ? path + " is not a named pipe" : null;
     }
 
     /// Blocks until the pipe has a reader.

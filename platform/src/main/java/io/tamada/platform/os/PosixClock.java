@@ -2,6 +2,7 @@ package io.tamada.platform.os;
 
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
@@ -30,7 +31,7 @@ public final class PosixClock implements TimeSource {
             int result = (int) CLOCK_GETTIME.invokeExact(state, CLOCK_BOOTTIME, timespec);
             if (result != 0) {
                 throw new IllegalStateException(
-                        "CLOCK_BOOTTIME is not there, errno " + PosixCalls.errno(state));
+                        "CLOCK_BOOTTIME is not available, errno " + PosixCalls.errno(state));
             }
             long seconds = timespec.get(ValueLayout.JAVA_LONG, 0);
             long nanos = timespec.get(ValueLayout.JAVA_LONG, 8);

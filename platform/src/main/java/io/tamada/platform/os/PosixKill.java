@@ -40,7 +40,7 @@ public final class PosixKill {
     /// Sends a signal to one process.
     public static SignalResult signal(long pid, int signal) {
         if (pid <= 1) {
-            throw new IllegalArgumentException("not a process to signal: " + pid);
+            throw new IllegalArgumentException("invalid process ID for a signal: " + pid);
         }
         return send((int) pid, signal);
     }
@@ -48,7 +48,7 @@ public final class PosixKill {
     /// Sends a signal to every process of a process group.
     public static SignalResult signalGroup(long group, int signal) {
         if (group <= 1) {
-            throw new IllegalArgumentException("not a process group to signal: " + group);
+            throw new IllegalArgumentException("invalid process group ID for a signal: " + group);
         }
         return send((int) -group, signal);
     }

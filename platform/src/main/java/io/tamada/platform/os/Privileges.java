@@ -1,5 +1,7 @@
 package io.tamada.platform.os;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -11,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Drops root privileges permanently. PostgreSQL refuses to run as root, and the agent does not
 /// need to. If the agent is started as root, the whole process switches to the owner of the data
@@ -83,8 +84,9 @@ public final class Privileges {
             throw new RefusedException(
                     "found "
                             + directory
-                            + ", which belongs to root and is not empty, expected the owner of"
-                            + " PostgreSQL, which refuses to run as root; cure: chown -R "
+                            + ", which belongs to root and is not empty, expected a directory of an"
+                            + " unprivileged user, because PostgreSQL refuses to run as root; fix:"
+                            + " chown -R "
                             + DEFAULT_OWNER
                             + " "
                             + directory);
@@ -100,7 +102,7 @@ public final class Privileges {
         }
         reachable(directory, owner, "the data directory");
         for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            reachable(Path.of(jar).toAbsolutePath(), owner, "Tamada itself");
+            reachable(Path.of(jar).toAbsolutePath(), owner, "the Tamada installation");
         }
         return new Dropped(owner);
     }
@@ -115,9 +117,9 @@ public final class Privileges {
                 throw new RefusedException(
                         "found "
                                 + existing
-                                + ", which belongs to the unknown user id "
+                                + ", which belongs to the unknown user ID "
                                 + uid
-                                + ", expected a user of this machine; cure: chown "
+                                + ", expected an owner that exists on this machine; fix: chown "
                                 + DEFAULT_OWNER
                                 + " "
                                 + existing);
@@ -131,9 +133,9 @@ public final class Privileges {
                             + existing
                             + ", which belongs to root, and no user '"
                             + DEFAULT_OWNER
-                            + "', expected a user to run PostgreSQL as, which refuses to run as"
-                            + " root; cure: install the PostgreSQL package, which creates the"
-                            + " user, or chown the directory to another user");
+                            + "', expected an unprivileged user, because PostgreSQL refuses to run as"
+                            + " root; fix: install the PostgreSQL package, which creates the user, or"
+                            + " chown the directory to another user");
         }
         return usual;
     }
@@ -182,11 +184,11 @@ public final class Privileges {
                             + user.name()
                             + ", and "
                             + failure
-                            + "; cure: start the agent as "
+                            + "; fix: start the agent as "
                             + user.name());
         }
         if (!ProcessStatus.everyThreadIs(user.uid(), user.gid()) || PrivilegesCalls.regainsRoot()) {
-            throw new IllegalStateException("root's rights were given up only in part");
+            throw new IllegalStateException("root privileges were not dropped completely");
         }
         System.setProperty("user.name", user.name());
         System.setProperty("user.home", user.home());
@@ -208,9 +210,9 @@ public final class Privileges {
                             + owner.name()
                             + "; found "
                             + closed
-                            + ", which this user may not enter, expected a place for "
+                            + ", which this user may not enter, expected "
                             + what
-                            + " that it can reach; cure: chmod o+x "
+                            + " in a location that this user can access; fix: chmod o+x "
                             + closed);
         }
     }

@@ -1,6 +1,10 @@
 package io.tamada.platform.process;
 
 import io.tamada.platform.os.PosixKill;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,8 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One run of a user's script. The script runs in its own session and in the agent's working
 /// directory, and its output is written to the log.
@@ -67,7 +69,7 @@ public final class ScriptRun {
                 logLine(lines, line);
             }
         } catch (IOException ended) {
-            LOG.debug("The output of {} has ended: {}", name, ended.getMessage());
+            LOG.debug("Stopped reading the output of {}: {}", name, ended.getMessage());
         }
     }
 
@@ -75,7 +77,7 @@ public final class ScriptRun {
         if (lines < LOGGED_LINES) {
             LOG.info("{}: {}", name, line);
         } else if (lines == LOGGED_LINES) {
-            LOG.info("{}: prints more, which is left out", name);
+            LOG.info("{}: further output is omitted", name);
         }
         line.setLength(0);
         return lines + 1;

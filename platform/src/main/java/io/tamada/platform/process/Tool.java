@@ -1,6 +1,9 @@
 package io.tamada.platform.process;
 
 import io.tamada.platform.os.PosixKill;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// One run of a program whose output is written to a file. The program gets its own session,
 /// because several PostgreSQL tools start child processes that must be killed together with them.
@@ -126,7 +128,7 @@ public final class Tool {
             }
             text.append(lines[i].strip());
         }
-        return text.isEmpty() ? "(it printed nothing)" : text.toString();
+        return text.isEmpty() ? "(no output)" : text.toString();
     }
 
     /// @param from the offset at which the output of this run begins.

@@ -1,15 +1,16 @@
 package io.tamada.platform.runtime;
 
-import java.io.IOException;
-import java.net.DatagramPacket;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.newsclub.net.unix.AFUNIXDatagramSocket;
 import org.newsclub.net.unix.AFUNIXSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Notifies the service manager with the protocol of `sd_notify(3)`. Without a notification,
 /// systemd stops a unit of `Type=notify` or `notify-reload` at its start timeout. Patroni's
@@ -47,7 +48,7 @@ public final class Systemd {
             sender.connect(address(socket));
             sender.send(new DatagramPacket(datagram, datagram.length));
         } catch (IOException e) {
-            LOG.warn("cannot tell the service manager at {}: {}", socket, e.getMessage());
+            LOG.warn("cannot notify the service manager at {}: {}", socket, e.getMessage());
         }
     }
 

@@ -2,6 +2,7 @@ package io.tamada.platform.runtime;
 
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.log.CriticalLog;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -61,7 +62,10 @@ public final class UncaughtFailure {
 
     private static void report(String text) {
         AgentLog log = AgentLog.installed();
-        String message = "the agent ends at once; PostgreSQL runs on until its deadline: " + text;
+        String message =
+                "the agent exits immediately; PostgreSQL keeps running, a primary only"
+                        + " until its write deadline: "
+                        + text;
         if (log != null) {
             CriticalLog.log(UncaughtFailure.class, message);
             log.close();

@@ -3,6 +3,7 @@ package io.tamada.platform.settings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.SynchronousMode;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class ClusterSettings {
                             Sets the lifetime of the leader lock. A leader that fails without
                             releasing the lock is replaced after this time at the latest. The value
                             is raised to 20 seconds while any member runs Patroni. See
-                            [Times](configuration.md#times).
+                            [Failover](../concepts/failover.md).
                             """);
 
     public static final SettingDefinition<Duration> LOOP_WAIT =
@@ -134,11 +135,10 @@ public final class ClusterSettings {
                     .withDefault(DEFAULTS.synchronous().mode())
                     .describedAs(
                             """
-                            Enables [synchronous
-                            replication](replication.md#synchronous-replication). With `on`, a
-                            commit waits for standbys that the leader has chosen. With `quorum`, it
-                            waits for any `synchronous_node_count` standbys. The setting is ignored
-                            in a standby cluster.
+                            Enables [synchronous replication](../concepts/replication.md). With
+                            `on`, a commit waits for standbys that the leader has chosen. With
+                            `quorum`, it waits for any `synchronous_node_count` standbys. The
+                            setting is ignored in a standby cluster.
                             """);
 
     public static final SettingDefinition<Boolean> SYNCHRONOUS_MODE_STRICT =
@@ -156,8 +156,8 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Lets the primary keep accepting writes while [etcd is
-                            unreachable](etcd.md), provided that all other members acknowledge it
-                            over the REST API.
+                            unreachable](../how-to/recover-etcd.md), provided that all other members
+                            acknowledge it over the REST API.
                             """);
 
     public static final SettingDefinition<Duration> PRIMARY_RACE_BACKOFF =
@@ -175,7 +175,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Disables automatic failover and the management of PostgreSQL. [`tamada
-                            pause`](maintenance.md#a-pause) writes this setting. It cannot be
+                            pause`](../how-to/maintenance.md) writes this setting. It cannot be
                             enabled in `bootstrap.dcs`.
                             """);
 
@@ -183,10 +183,9 @@ public final class ClusterSettings {
             CATALOG.declare("standby_cluster", SettingType.MAPPING)
                     .describedAs(
                             """
-                            Makes this cluster a [standby
-                            cluster](replication.md#a-cluster-that-follows-another-one), which
-                            replicates from another cluster. The mapping must contain `host`, `port`
-                            or `restore_command`.
+                            Makes this cluster a [standby cluster](../concepts/replication.md),
+                            which replicates from another cluster. The mapping must contain `host`,
+                            `port` or `restore_command`.
                             """);
 
     public static final SettingDefinition<String> STANDBY_HOST =
@@ -255,7 +254,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Lets a member whose timeline has diverged from the leader's
-                            [rejoin](rejoin.md) by running `pg_rewind`.
+                            [rejoin](../concepts/rejoin.md) by running `pg_rewind`.
                             """);
 
     public static final SettingDefinition<Boolean> USE_SLOTS =
@@ -291,7 +290,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Specifies the lines of `pg_hba.conf`. The agent adds [a line for its own
-                            connections](security.md#the-agent-and-its-server).
+                            connections](../how-to/passwords-and-certificates.md).
                             """);
 
     public static final SettingDefinition<List<String>> PG_IDENT =
@@ -374,7 +373,7 @@ public final class ClusterSettings {
                     .protect()
                     .describedAs(
                             """
-                            Specifies [commands that run in the background](hooks.md#callbacks) when
+                            Specifies [commands that run in the background](../how-to/hooks.md) when
                             the state of the server changes. Each command receives the action, the
                             role and the name of the cluster as arguments.
                             """);
@@ -413,10 +412,9 @@ public final class ClusterSettings {
                     .protect()
                     .describedAs(
                             """
-                            Lists the [methods for creating a
-                            standby](hooks.md#standbys-by-another-way) in the order in which they
-                            are tried. `basebackup` runs `pg_basebackup`. Any other name refers to a
-                            mapping of that name under `postgresql`.
+                            Lists the [methods for creating a standby](../how-to/hooks.md) in the
+                            order in which they are tried. `basebackup` runs `pg_basebackup`. Any
+                            other name refers to a mapping of that name under `postgresql`.
                             """);
 
     public static final SettingDefinition<List<String>> REPLICA_METHOD =
@@ -473,9 +471,9 @@ public final class ClusterSettings {
             CATALOG.declare("slots", SettingType.MAPPING)
                     .describedAs(
                             """
-                            Defines [permanent replication slots](slots.md#permanent-logical-slots).
-                            Each key is the name of a slot, which consists of up to 63 lowercase
-                            letters, digits and underscores.
+                            Defines [permanent replication slots](../concepts/slots.md). Each key is
+                            the name of a slot, which consists of up to 63 lowercase letters, digits
+                            and underscores.
                             """);
 
     public static final SettingDefinition<String> SLOT_DATABASE =
@@ -537,8 +535,9 @@ public final class ClusterSettings {
                     .withDefault(DEFAULTS.storageTimeout())
                     .describedAs(
                             """
-                            Sets how long [the storage of the primary](disk.md) may refuse or delay
-                            writes before the leader steps down. The value 0 disables the timeout.
+                            Sets how long [the storage of the
+                            primary](../concepts/storage-failures.md) may refuse or delay writes
+                            before the leader steps down. The value 0 disables the timeout.
                             """);
 
     public static final SettingDefinition<Duration> SLOT_WAL_TIME =
@@ -546,9 +545,9 @@ public final class ClusterSettings {
                     .withDefault(DEFAULTS.slots().budget().time())
                     .describedAs(
                             """
-                            Sets how long [an idle replication
-                            slot](slots.md#wal-that-idle-slots-hold-back) may retain more than one
-                            WAL segment before it is dropped. The value 0 disables the limit.
+                            Sets how long [an idle replication slot](../concepts/slots.md) may
+                            retain more than one WAL segment before it is dropped. The value 0
+                            disables the limit.
                             """);
 
     public static final SettingDefinition<Void> SLOT_WAL_BUDGET =
@@ -557,10 +556,9 @@ public final class ClusterSettings {
                             SettingType.custom("size or percentage", ValueShape.SCALAR))
                     .describedAs(
                             """
-                            Sets how much WAL [an idle replication
-                            slot](slots.md#wal-that-idle-slots-hold-back) may retain before it is
-                            dropped. A percentage refers to the free disk space plus the WAL that
-                            the slot retains. By default, there is no limit.
+                            Sets how much WAL [an idle replication slot](../concepts/slots.md) may
+                            retain before it is dropped. A percentage refers to the free disk space
+                            plus the WAL that the slot retains. By default, there is no limit.
                             """);
 
     public static final SettingDefinition<Duration> REJOIN_TIMEOUT =
@@ -570,7 +568,7 @@ public final class ClusterSettings {
                             """
                             Sets how long a start, a clone, a rewind or the receipt of WAL may make
                             no progress. The agent then cancels it and tries [the next rejoin
-                            method](rejoin.md).
+                            method](../concepts/rejoin.md).
                             """);
 
     public static final SettingDefinition<Boolean> REBUILD_STANDBY =
@@ -598,8 +596,8 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Restarts a crashed primary in [synchronous
-                            mode](replication.md#synchronous-replication) instead of failing over to
-                            a synchronous standby immediately.
+                            mode](../concepts/replication.md) instead of failing over to a
+                            synchronous standby immediately.
                             """);
 
     public static final SettingDefinition<String> PAUSE_REASON =
@@ -607,7 +605,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Records why the cluster is paused. [`tamada pause
-                            --reason`](maintenance.md#a-pause) writes this setting.
+                            --reason`](../how-to/maintenance.md) writes this setting.
                             """);
 
     public static final SettingDefinition<Void> PAUSE_UNTIL =
@@ -617,7 +615,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Specifies when the leader ends the pause. [`tamada
-                            pause`](maintenance.md#a-pause) writes this setting if it is given
+                            pause`](../how-to/maintenance.md) writes this setting if it is given
                             `--for` or `--until`.
                             """);
 
@@ -628,14 +626,14 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Lists up to 50 additional host names and IP addresses for [the
-                            certificate of every node](security.md#names-in-the-certificate), such
-                            as the name of a proxy.
+                            certificate of every node](../how-to/passwords-and-certificates.md),
+                            such as the name of a proxy.
                             """);
 
     public static final SettingDefinition<Boolean> POOLING_ENABLED =
             CATALOG.declare("tamada.pooling.enabled", SettingType.BOOLEAN)
                     .withDefault(DEFAULTS.pooling().enabled())
-                    .describedAs("Runs [PgBouncer](pooling.md) on every node.");
+                    .describedAs("Runs [PgBouncer](../how-to/pooling.md) on every node.");
 
     public static final SettingDefinition<ClusterPoolingSettings.PoolMode> POOL_MODE =
             CATALOG.declare(
@@ -654,8 +652,8 @@ public final class ClusterSettings {
                             SettingType.custom("list of names", ValueShape.LIST))
                     .describedAs(
                             """
-                            Lists additional [startup parameters](pooling.md#startup-parameters)
-                            that the poolers ignore instead of refusing the client.
+                            Lists additional [startup parameters](../how-to/pooling.md) that the
+                            poolers ignore instead of refusing the client.
                             """);
 
     public static final SettingDefinition<Duration> PAUSE_BUDGET =

@@ -2,13 +2,15 @@ package io.tamada.platform.supervision;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Keeps one child process running, using a dedicated thread. The process survives the agent, and
 /// the next agent finds and adopts it.
@@ -75,7 +77,7 @@ public final class Supervisor implements AutoCloseable {
     public void start() throws IOException {
         SupervisedProcess found = SupervisedProcess.find(program);
         if (found != null) {
-            LOG.info("{} runs already, pid {}", name, found.pid());
+            LOG.info("{} is already running, pid {}", name, found.pid());
             output.begin();
             synchronized (this) {
                 process = found;
@@ -181,7 +183,8 @@ public final class Supervisor implements AutoCloseable {
             } catch (IOException failure) {
                 recordError(FileFailure.text(failure));
             } catch (RuntimeException bug) {
-                LOG.error("looking after {} has failed and goes on", name, bug);
+                LOG.error(
+                        "Unexpected error while supervising {}; supervision continues", name, bug);
             }
         }
     }
@@ -218,7 +221,7 @@ public final class Supervisor implements AutoCloseable {
                     return;
                 }
                 if (running != null) {
-                    LOG.info("{} is started anew: {}", name, why);
+                    LOG.info("Restarting {}: {}", name, why);
                     if (!end(running)) {
                         return;
                     }
@@ -232,11 +235,11 @@ public final class Supervisor implements AutoCloseable {
         String words;
         try {
             List<String> printed = output.lastLines();
-            words = printed.isEmpty() ? "it printed nothing" : program.reason(printed);
+            words = printed.isEmpty() ? "the process produced no output" : program.reason(printed);
         } catch (IOException unreadable) {
-            words = "its output cannot be read: " + file;
+            words = "the output of the process cannot be read: " + file;
         }
-        LOG.warn("{} has ended by itself: {}", name, words);
+        LOG.warn("{} exited unexpectedly: {}", name, words);
         synchronized (this) {
             process = null;
             lastError = words;
@@ -294,10 +297,11 @@ public final class Supervisor implements AutoCloseable {
         program.beforeStop(running);
         running.signal(PosixKill.SIGTERM);
         if (!running.awaitExit(STOP_TIMEOUT)) {
-            LOG.warn("{} does not stop, and is killed", name);
+            LOG.warn("{} did not stop in time; killing it", name);
             running.signal(PosixKill.SIGKILL);
             if (!running.awaitExit(STOP_TIMEOUT)) {
-                recordError("it does not end: its disk does not answer");
+                recordError(
+                        "the process did not exit after SIGKILL; its disk is probably not responding");
                 return false;
             }
         }

@@ -59,7 +59,7 @@ final class Der {
         } catch (BufferUnderflowException _) {
             throw new IllegalArgumentException("the key is damaged");
         }
-        throw new IllegalArgumentException("the key names no curve");
+        throw new IllegalArgumentException("the key does not specify an elliptic curve");
     }
 
     private static int length(ByteBuffer der) {

@@ -1,5 +1,7 @@
 package io.tamada.platform.tls;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKey;
@@ -29,7 +32,6 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 
 /// Reads certificates and keys from PEM files. Files that worked with Patroni must keep working, so
 /// the formats that OpenSSL writes are supported: plain or encrypted PKCS #8, and the older PKCS #1
@@ -61,7 +63,7 @@ public final class PemFiles {
             return factory.getKeyManagers();
         } catch (GeneralSecurityException | IOException unfit) {
             throw new TlsFileException(
-                    source + " and " + certificateFile + " do not fit: " + unfit.getMessage());
+                    source + " and " + certificateFile + " do not match: " + unfit.getMessage());
         }
     }
 
@@ -98,7 +100,7 @@ public final class PemFiles {
             }
         }
         if (certificates.isEmpty()) {
-            throw new TlsFileException(file + ": no certificate in PEM form is in this file");
+            throw new TlsFileException(file + ": the file contains no PEM certificate");
         }
         return certificates;
     }
@@ -124,15 +126,15 @@ public final class PemFiles {
             if (block.group(2).contains("ENCRYPTED")) {
                 throw new TlsFileException(
                         file
-                                + ": keys encrypted in OpenSSL's traditional form are not read;"
-                                + " convert it with: openssl pkcs8 -topk8");
+                                + ": keys encrypted in OpenSSL's traditional format are not supported;"
+                                + " convert the key with: openssl pkcs8 -topk8");
             }
             return key(file, kind, bytes(file, block.group(2)), password);
         }
         if (!text.isEmpty() && text.charAt(0) == DER_SEQUENCE && !text.contains("-----")) {
             return binary(file, text.getBytes(StandardCharsets.ISO_8859_1), password);
         }
-        throw new TlsFileException(file + ": no private key in PEM form is in this file");
+        throw new TlsFileException(file + ": the file contains no PEM private key");
     }
 
     /// Reads the output of `openssl pkcs8 -outform DER`, the format that PostgreSQL's JDBC driver
@@ -157,7 +159,7 @@ public final class PemFiles {
                 case "PRIVATE KEY" -> pkcs8(file, der);
                 case "RSA PRIVATE KEY" -> pkcs8(file, Der.pkcs8OfRsa(der));
                 case "EC PRIVATE KEY" -> pkcs8(file, Der.pkcs8OfEc(der));
-                default -> throw new TlsFileException(file + ": unknown kind of key: " + kind);
+                default -> throw new TlsFileException(file + ": unsupported key type: " + kind);
             };
         } catch (IllegalArgumentException damaged) {
             throw new TlsFileException(file + ": " + damaged.getMessage());
@@ -207,7 +209,7 @@ public final class PemFiles {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException broken) {
-            throw new TlsFileException(file + ": damaged base64");
+            throw new TlsFileException(file + ": invalid Base64 data");
         }
     }
 

@@ -2,6 +2,9 @@ package io.tamada.platform.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @Timeout(20)
 class LogQueueTest {
@@ -81,7 +82,7 @@ class LogQueueTest {
                 .containsExactly(
                         "INFO first",
                         "INFO r0",
-                        "WARNING the log has lost 995 records",
+                        "WARNING dropped 995 log records",
                         "INFO r1",
                         "INFO r2",
                         "INFO r3",
@@ -125,7 +126,7 @@ class LogQueueTest {
         queue.publish(record("kept"));
 
         assertThat(lines.poll(5, TimeUnit.SECONDS)).isEqualTo("INFO kept");
-        assertThat(lines.poll(5, TimeUnit.SECONDS)).isEqualTo("WARNING the log has lost 1 records");
+        assertThat(lines.poll(5, TimeUnit.SECONDS)).isEqualTo("WARNING dropped 1 log records");
         queue.close();
     }
 

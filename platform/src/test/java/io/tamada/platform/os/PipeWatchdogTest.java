@@ -2,12 +2,13 @@ package io.tamada.platform.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class PipeWatchdogTest {
 
@@ -35,7 +36,7 @@ class PipeWatchdogTest {
     void aFileIsNotWrittenOver() throws Exception {
         Path file = Files.writeString(directory.resolve("file"), "kept");
         PipeWatchdog watchdog = new PipeWatchdog(file);
-        assertThat(watchdog.open()).isEqualTo(file + " is no named pipe");
+        assertThat(watchdog.open()).isEqualTo(file + " is not a named pipe");
         assertThat(watchdog.keepAlive()).isFalse();
         assertThat(Files.readString(file)).isEqualTo("kept");
         assertThat(new PipeWatchdog(directory.resolve("absent")).open())

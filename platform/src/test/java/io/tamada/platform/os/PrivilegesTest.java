@@ -3,6 +3,11 @@ package io.tamada.platform.os;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,10 +16,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// For real, as root, each in a process of its own.
 @Timeout(60)
@@ -148,7 +149,7 @@ class PrivilegesTest {
 
         assertThat(probe(data))
                 .startsWith("refused postgresql.data_dir: found " + data)
-                .contains("cure: chown -R postgres " + data);
+                .contains("fix: chown -R postgres " + data);
     }
 
     @Test
@@ -158,7 +159,7 @@ class PrivilegesTest {
         giveTo("postgres", data);
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
 
-        assertThat(probe(data)).contains("refused ").contains("cure: chmod o+x " + closed);
+        assertThat(probe(data)).contains("refused ").contains("fix: chmod o+x " + closed);
     }
 
     @Test
