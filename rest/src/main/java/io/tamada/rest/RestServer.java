@@ -6,17 +6,19 @@ import io.tamada.rest.http.ConnectionLimits;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.HttpServer;
 import io.tamada.rest.http.ReadApi;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/// The API server of an agent. It registers no shutdown hook: the agent decides the order in
-/// which it ends.
+/// The REST API server of an agent. It registers no shutdown hook, because the agent determines the
+/// order of the shutdown.
 public final class RestServer {
 
-    /// How starting ended.
+    /// The result of starting the server.
     public sealed interface ListenResult {
 
         /// @param port the one that was bound.
@@ -64,7 +66,7 @@ public final class RestServer {
     /// interfaces as a parameter of their constructors. Call this before the server is started.
     public synchronized void provide(Object service) {
         if (server != null) {
-            throw new IllegalStateException("the API server was started already");
+            throw new IllegalStateException("the API server is already started");
         }
         services.add(service);
     }
@@ -74,14 +76,15 @@ public final class RestServer {
         return start(/* sharesPort= */ false);
     }
 
-    /// The same, while a stand-in of the same user still answers there.
+    /// Starts the server while a stand-in process of the same user is still listening on the
+    /// address.
     public ListenResult startSharingPort() {
         return start(/* sharesPort= */ true);
     }
 
     private synchronized ListenResult start(boolean sharesPort) {
         if (server != null) {
-            throw new IllegalStateException("the API server was started already");
+            throw new IllegalStateException("the API server is already started");
         }
         HttpServer starting;
         try {

@@ -2,27 +2,29 @@ package io.tamada.rest;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import org.jspecify.annotations.Nullable;
 
-/// How the API is served, from the `restapi` part of the settings.
+/// The settings of the REST API server, from the section `restapi`.
 ///
-/// @param hosts addresses to listen on; an empty list means all.
-/// @param port zero takes any free port (for tests).
+/// @param hosts the addresses to listen on; an empty list means all.
+/// @param port zero selects any free port (for tests).
 /// @param tls null means plain HTTP.
-/// @param extraHeaders `http_extra_headers`, and `https_extra_headers` merged over them where
-///     TLS is on: sent with every answer.
-/// @param login user and password of unsafe requests; null when none is asked for.
-/// @param allowlist names, addresses and networks that may change something; empty means that
-///     addresses are not looked at.
-/// @param allowlistIncludesMembers whether members may as well.
-/// @param productVersion Tamada's own version.
-/// @param patroniVersion the Patroni version whose API and rules are spoken.
+/// @param extraHeaders the headers of every response: `http_extra_headers`, overridden by
+///     `https_extra_headers` if TLS is enabled.
+/// @param login the user and password for requests that change something; null if none is required.
+/// @param allowlist the names, addresses and networks that may change something; if it is empty,
+///     addresses are not checked.
+/// @param allowlistIncludesMembers whether the members are added to the allowlist.
+/// @param productVersion the version of Tamada.
+/// @param patroniVersion the Patroni version whose API and rules the agent implements.
 public record RestServerSettings(
         List<String> hosts,
         int port,
@@ -40,7 +42,7 @@ public record RestServerSettings(
     /// Credentials of basic authentication; never printed.
     public record BasicAuth(String user, String password) {
 
-        /// As they stand behind `Basic ` in a header (RFC 7617).
+        /// Returns the credentials as they appear after `Basic ` in a header (RFC 7617).
         public String encoded() {
             return Base64.getEncoder()
                     .encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
@@ -57,7 +59,7 @@ public record RestServerSettings(
         allowlist = List.copyOf(allowlist);
         extraHeaders = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(extraHeaders));
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
+            throw new IllegalArgumentException("the port must be between 0 and 65535, not " + port);
         }
     }
 }

@@ -3,6 +3,9 @@ package io.tamada.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.port.ControlStore;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,7 +13,6 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
-import org.junit.jupiter.api.Test;
 
 /// What the log says of a change of the configuration.
 class ConfigLogTest {
@@ -54,7 +56,7 @@ class ConfigLogTest {
         }
         assertThat(lines)
                 .contains(
-                        "the configuration was changed over the API by 127.0.0.1:"
+                        "the configuration was changed through the REST API by 127.0.0.1:"
                                 + " postgresql.parameters.ldap?forged,"
                                 + " postgresql.parameters.log_line_prefix,"
                                 + " postgresql.parameters.work_mem, ttl")

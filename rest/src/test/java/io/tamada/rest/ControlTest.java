@@ -16,17 +16,19 @@ import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.api.Caller;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Commands over the wire, in Patroni's words.
 class ControlTest {
@@ -222,8 +224,8 @@ class ControlTest {
                 "/config",
                 "{\"synchronous_mode\":\"quorum\"}",
                 422,
-                "synchronous_mode: quorum: node-b runs Patroni 3.3.2, which does not know it; from"
-                        + " 4.0 on it does");
+                "synchronous_mode: quorum: node-b runs Patroni 3.3.2, which does not support"
+                        + " quorum commit; Patroni 4.0 or later is required");
         world.patroniVersion = "4.0.7";
         world.publish();
         assertThat(command("PATCH", "/config", "{\"synchronous_mode\":\"quorum\"}").status())
@@ -603,7 +605,7 @@ class ControlTest {
     @Test
     void aConfigurationWithoutSettingsIsRefused() throws IOException {
         for (String method : List.of("PATCH", "PUT")) {
-            assertReply(method, "/config", "{}", 400, "the body has no settings in it");
+            assertReply(method, "/config", "{}", 400, "the body contains no settings");
         }
         assertThat(Objects.requireNonNull(world.store.config).revision()).isEqualTo(4);
     }

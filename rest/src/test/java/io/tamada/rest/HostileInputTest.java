@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.port.ControlStore;
 import io.tamada.core.postgres.ServerProcess;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Whatever is sent, the answer says that it is wrong, nothing changes, and health checks go on.
 class HostileInputTest {
@@ -167,7 +169,7 @@ class HostileInputTest {
         String large = "{\"a\":\"" + "x".repeat(500_000) + "\"}";
         RawClient.RawClientResponse response = RawClient.command(port, "PATCH", "/config", large);
         assertThat(response.status()).isEqualTo(413);
-        assertThat(response.body()).contains("at most 500000 are kept");
+        assertThat(response.body()).contains("the limit is 500000");
         assertNothingHasChanged();
     }
 

@@ -12,14 +12,16 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.api.Caller;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 
 /// The overrides of `/switchover`, `/failover` and `/restart`, and the refusals that name them.
 class RequestOptionsTest {
@@ -149,8 +151,8 @@ class RequestOptionsTest {
             delimiter = '|',
             textBlock =
                     """
-                    /switchover | {"leader":"node-a","wait":"soon"}                | wait is "soon", expected a time
-                    /switchover | {"leader":"node-a","wait":-1}                    | wait is -1, expected a time
+                    /switchover | {"leader":"node-a","wait":"soon"}                | wait is "soon", expected a duration
+                    /switchover | {"leader":"node-a","wait":-1}                    | wait is -1, expected a duration
                     /switchover | {"leader":"node-a","allow_slot_loss":"maybe"}    | expected true or false
                     /switchover | {"leader":"node-a","former_primary_is_off":true} | applies only to a failover
                     /failover   | {"candidate":"node-b","wait":5}                  | applies to a switchover only

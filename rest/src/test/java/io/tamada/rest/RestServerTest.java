@@ -10,11 +10,7 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.health.ProxyCheckLog.ProxyUsage;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.time.Duration;
-import java.util.Set;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.Set;
 
 class RestServerTest {
 
@@ -248,7 +250,7 @@ class RestServerTest {
                 new ProbeReading(WORLD.primaryStatus(), WORLD.now, MemberState.RUNNING));
         assertThat(RawClient.once(port, "OPTIONS", "/primary").status()).isEqualTo(503);
         assertThat(RawClient.once(port, "GET", "/primary").body())
-                .contains("does not hold the leader key, or its lease has run out");
+                .contains("does not hold the leader lock, or its lease has expired");
     }
 
     @Test

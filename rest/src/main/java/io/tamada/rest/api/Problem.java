@@ -6,8 +6,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 ///
 /// @param type always `about:blank`; `code` identifies the problem.
 /// @param title the reason phrase of the status.
+/// @param status the HTTP status code.
 /// @param code a stable identifier in snake case, which clients may compare.
-/// @param detail a message for people. Its wording may change between releases.
+/// @param detail a human-readable message. Its wording may change between releases.
 public record Problem(String type, String title, int status, String code, String detail) {
 
     public static final String MEDIA_TYPE = "application/problem+json";

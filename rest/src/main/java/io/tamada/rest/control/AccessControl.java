@@ -6,13 +6,15 @@ import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.RestTls;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Decides who may send a command. The configured checks apply in Patroni's order: address,
 /// certificate, password. If none is configured, only this machine and the members are accepted,
@@ -88,9 +90,9 @@ public final class AccessControl {
                     CommandResponse.ofMessage(
                             403,
                             visitor.address().getHostAddress()
-                                    + " may not change this cluster: without credentials only this"
-                                    + " machine and the members may; configure"
-                                    + " restapi.authentication, or restapi.allowlist"));
+                                    + " may not change this cluster: without credentials, only the local"
+                                    + " machine and the cluster members are authorized; configure"
+                                    + " restapi.authentication or restapi.allowlist"));
         }
         return new AccessDecision.Admitted(false);
     }
@@ -110,7 +112,7 @@ public final class AccessControl {
                 || (now.allowlistIncludesMembers() && addresses.include(memberUrls(), address));
     }
 
-    /// Null when the header shows the user and the password.
+    /// Returns why authentication fails, or null if the header has the right user and password.
     public static @Nullable String whyUnknown(
             RestServerSettings.BasicAuth login, @Nullable String authorization) {
         if (authorization == null) {

@@ -13,6 +13,11 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.switchover.SwitchoverCheck;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,9 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Checks whether any member could take over for a switchover or failover request, and explains
 /// why not. The members make the final decision themselves.
@@ -30,8 +32,8 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
 
     private static final Logger LOG = LoggerFactory.getLogger(CandidateCheck.class);
 
-    /// The first timeout is the one that members give each other. A member that was too slow is
-    /// asked once more with the second.
+    /// The first timeout is the one that members use among themselves. A member that was too slow
+    /// is queried once more with the second.
     private static final List<Duration> PEER_TIMEOUTS =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(5));
 
@@ -42,8 +44,9 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
             --allow-slot-loss (REST: "allow_slot_loss": true).""";
 
     /// @param message the text that Patroni uses, which some of its clients compare as a whole.
-    /// @param reasons further lines; empty if the sentence says everything.
-    /// @param hasOverride whether the reasons name an override, which every client has to be told.
+    /// @param reasons further lines; empty if the message is sufficient.
+    /// @param hasOverride whether the reasons name an override, which must be shown to every
+    ///     client.
     record CandidateRefusal(String message, String reasons, boolean hasOverride) {
 
         CandidateRefusal(String message) {
@@ -51,7 +54,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         }
     }
 
-    /// Null when somebody could take over, as far as can be told from here.
+    /// Returns null if some member appears to be eligible as the leader.
     @Nullable CandidateRefusal refusal() {
         LeaderKey leader = view.leader();
         String action = request.leader() == null ? "failover" : "switchover";
@@ -129,7 +132,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
                 if (why == null) {
                     return null;
                 }
-                LOG.warn("Cannot take over: {} {}", report.name(), why);
+                LOG.warn("Not eligible as the leader: {} {}", report.name(), why);
                 reasons.put(report.name(), CommandResponse.plain(report.name() + " " + why + "."));
                 if (report instanceof PeerReport.Unreachable) {
                     unreachable.add(report.name());
@@ -140,8 +143,8 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         return String.join("\n", reasons.values());
     }
 
-    /// What the operator has to know about a candidate that the `failsafe` key does not name; null
-    /// if the key names it, or if the override is given and nothing contradicts it.
+    /// Returns the explanation for a candidate that the `failsafe` key does not name. Returns null
+    /// if the key names the candidate, or if the override is given and nothing contradicts it.
     private @Nullable String failsafeNote(MemberName candidate, boolean unfit) {
         if (FailsafeRaceRule.whyNotAsked(candidate, config(), view.withFailover(null)) == null) {
             return null;
@@ -157,7 +160,7 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         MemberName running = runningPrimary();
         if (running != null) {
             return CommandResponse.plain(
-                    "%s is not off: it answers and runs as a primary. Stop it before you promote %s."
+                    "%s is not off: it responds and is running as a primary. Stop it before you promote %s."
                             .formatted(running, candidate));
         }
         return unfit && request.options().formerPrimaryOff() == null

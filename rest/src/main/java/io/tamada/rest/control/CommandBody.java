@@ -1,12 +1,15 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.micronaut.http.HttpRequest;
-import java.util.Set;
-import java.util.function.Function;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.Set;
+import java.util.function.Function;
 
 /// The body of a command outside `/v1`. It is checked as a JSON tree, because these commands accept
 /// the loosely typed values that Patroni accepts and report errors as plain text.
@@ -34,7 +37,7 @@ public final class CommandBody {
     /// Runs the command if the body is a JSON object.
     CommandResponse withObject(Function<ObjectNode, CommandResponse> command) {
         if (text == null) {
-            return CommandResponse.ofMessage(411, "a JSON object is expected");
+            return CommandResponse.ofMessage(411, "the body must be a JSON object");
         }
         return switch (JsonBody.sent(text)) {
             case JsonBody.ParseResult.Parsed(ObjectNode body) -> command.apply(body);
@@ -71,6 +74,6 @@ public final class CommandBody {
         String nested = JsonBody.nestedField(body);
         return nested == null
                 ? command.apply(body)
-                : CommandResponse.ofMessage(400, "'" + nested + "' has to be a single value");
+                : CommandResponse.ofMessage(400, "'" + nested + "' must be a single value");
     }
 }

@@ -1,8 +1,10 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Describes the bodies of the commands outside `/v1` for the OpenAPI document. The commands do not
 /// bind their requests to these records, because they accept Patroni's other spellings too, such as
@@ -54,16 +56,19 @@ final class CommandSchemas {
     /// The options of a reinitialization.
     ///
     /// @param force cancel the task that is in progress on the server.
-    /// @param fromLeader copy from the leader even if another member has the tag `clonefrom`.
+    /// @param fromLeader clone from the leader even if another member has the tag `clonefrom`.
     record ReinitializeBody(@Nullable Boolean force, @Nullable Boolean fromLeader) {}
 
     /// A command for another member.
     ///
+    /// @param member the name of the member that is to run the command.
     /// @param path `/restart`, `/reload`, `/reinitialize` or `/ui/inspect`.
     record ForwardBody(String member, String path) {}
 
     /// The logs and queries of a member.
     ///
+    /// @param serverLog the latest lines of PostgreSQL's log.
+    /// @param agentLog the latest lines of the agent's log.
     /// @param longest the open transactions, oldest first.
     /// @param heaviest the queries with the highest total time; requires `pg_stat_statements`.
     /// @param error why the queries could not be read.

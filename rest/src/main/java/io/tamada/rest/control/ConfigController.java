@@ -1,6 +1,7 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
@@ -14,8 +15,10 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
-import java.util.function.Function;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
 
 /// Changes the dynamic configuration of the cluster.
 @Controller
@@ -72,7 +75,7 @@ final class ConfigController {
                         settings ->
                                 settings.isEmpty()
                                         ? CommandResponse.ofMessage(
-                                                400, "the body has no settings in it")
+                                                400, "the body contains no settings")
                                         : command.apply(settings))
                 .toResponse();
     }

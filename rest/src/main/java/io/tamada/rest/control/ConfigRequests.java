@@ -1,6 +1,7 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.loop.Snapshot;
@@ -12,13 +13,15 @@ import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.rest.api.Caller;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// `/config`: changes the dynamic configuration of the cluster.
 final class ConfigRequests {
@@ -49,12 +52,11 @@ final class ConfigRequests {
     CommandResponse patch(ObjectNode patch, Caller caller) {
         Author author = caller.author();
         if (!(store.read(DCS_TIMEOUT) instanceof ClusterReadResult.Seen(_, StoredConfig stored))) {
-            return CommandResponse.ofMessage(
-                    503, "the configuration cannot be read from the store");
+            return CommandResponse.ofMessage(503, "the configuration cannot be read from etcd");
         }
         ObjectNode config = stored == null ? null : JsonBody.parse(stored.json());
         if (stored == null || config == null) {
-            return CommandResponse.ofMessage(503, "there is no configuration in the store");
+            return CommandResponse.ofMessage(503, "there is no configuration in etcd");
         }
         if (!ConfigPatch.apply(config, patch)) {
             return CommandResponse.json(200, JsonBody.write(config));
@@ -70,9 +72,10 @@ final class ConfigRequests {
         String json = JsonBody.write(config);
         return switch (store.replaceConfig(json, stored.revision(), author, DCS_TIMEOUT)) {
             case WriteResult.Done() -> {
-                // Without what was set: rules of pg_hba and commands hold passwords.
+                // The values are not logged, because pg_hba rules and commands may contain
+                // passwords.
                 LOG.info(
-                        "the configuration was changed over the API by {}: {}",
+                        "the configuration was changed through the REST API by {}: {}",
                         author.by(),
                         ConfigPatch.pathsIn(patch));
                 awaitSeen(config);
@@ -80,7 +83,9 @@ final class ConfigRequests {
             }
             case WriteResult.Refused(String reason) ->
                     CommandResponse.ofMessage(
-                            409, "the configuration was changed meanwhile: " + reason);
+                            409,
+                            "the configuration was changed concurrently, retry the request: "
+                                    + reason);
             case WriteResult.Unknown(String reason) -> CommandResponse.ofMessage(503, reason);
         };
     }
@@ -102,7 +107,7 @@ final class ConfigRequests {
         String json = JsonBody.write(config);
         return switch (store.putConfig(json, author, DCS_TIMEOUT)) {
             case WriteResult.Done() -> {
-                LOG.info("the configuration was replaced over the API by {}", author.by());
+                LOG.info("the configuration was replaced through the REST API by {}", author.by());
                 awaitSeen(config);
                 yield CommandResponse.json(200, json);
             }
@@ -120,14 +125,14 @@ final class ConfigRequests {
         }
         for (Member member : view.members()) {
             if (!member.knowsQuorum()) {
-                return "synchronous_mode: quorum: %s runs Patroni %s, which does not know it; from 4.0 on it does"
+                return "synchronous_mode: quorum: %s runs Patroni %s, which does not support quorum commit; Patroni 4.0 or later is required"
                         .formatted(member.name(), member.version());
             }
         }
         return null;
     }
 
-    /// Until this node knows it too: who asks next is to see what has been written.
+    /// Waits until this member has read the change, so that the next request sees it.
     private void awaitSeen(ObjectNode config) {
         ResultWaiter.Deadline timeout = waits.until(VISIBILITY_TIMEOUT);
         while (!isSeen(config)) {
@@ -153,7 +158,8 @@ final class ConfigRequests {
         if (commands.isEmpty() || caller.authenticated()) {
             return null;
         }
-        // A mistyped key of `postgresql` looks like a way to make replicas that somebody may name.
+        // A misspelled key under `postgresql` looks like a user-defined method for creating
+        // standbys.
         List<String> mistyped =
                 check.newUnknownKeys(before, JsonBody.write(after)).stream()
                         .filter(message -> commands.contains(message.split(":", 2)[0]))
@@ -164,12 +170,13 @@ final class ConfigRequests {
         String reason =
                 commands.stream().allMatch(key -> key.startsWith(SettingsSchema.OWN_PREFIX))
                         ? " is protected, because it runs code or determines where data goes"
-                        : " would run a command on every node, or let somebody in who can";
+                        : " would run a command on every node, or give access to a user who can";
         return CommandResponse.ofMessage(
                 403,
                 String.join(", ", commands)
                         + reason
-                        + "; it can be set only with credentials (restapi.authentication), or by `tamada edit-config`");
+                        + "; it can be set only with credentials (restapi.authentication) or with"
+                        + " `tamada edit-config`");
     }
 
     private static int bytes(String json) {
@@ -188,7 +195,7 @@ final class ConfigRequests {
         if (bytes > MAX_SIZE && (before == null || bytes > bytes(before) + PATCH_OF_A_PAUSE)) {
             return CommandResponse.ofMessage(
                     413,
-                    "the configuration would have %d bytes, at most %d are kept"
+                    "the configuration would have %d bytes, and the limit is %d"
                             .formatted(bytes, MAX_SIZE));
         }
         List<String> errors = check.newErrors(before, json);

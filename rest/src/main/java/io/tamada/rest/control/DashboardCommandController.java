@@ -12,6 +12,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests of the dashboard that need the same access as a command.
@@ -29,13 +30,13 @@ final class DashboardCommandController {
     @Post("/ui/login")
     @ApiResponse(
             responseCode = "200",
-            description = "The access rule has accepted them.",
+            description = "The credentials are valid.",
             content = @Content(schema = @Schema(type = "object")))
     HttpResponse<byte[]> login() {
         return CommandResponse.json(200, "{}").toResponse();
     }
 
-    /// Shows this member's latest log lines and its longest and heaviest queries.
+    /// Shows this member's latest log lines and its oldest transactions and costliest queries.
     @Post("/ui/inspect")
     @ApiResponse(
             responseCode = "200",
@@ -55,7 +56,7 @@ final class DashboardCommandController {
     @RequestBody(
             required = true,
             content = @Content(schema = @Schema(implementation = CommandSchemas.ForwardBody.class)))
-    @ApiResponse(responseCode = "200", description = "The response of that member.")
+    @ApiResponse(responseCode = "200", description = "The response of the other member.")
     HttpResponse<byte[]> forward(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         return CommandBody.required(request, body)

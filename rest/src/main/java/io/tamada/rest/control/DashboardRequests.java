@@ -1,18 +1,20 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.Caller;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// What the dashboard asks of the agent that serves it, for somebody who is let in. A browser may
-/// reach no other member.
+/// Handles the requests of an authorized dashboard user. The agent that serves the dashboard
+/// forwards commands, because the browser may be unable to reach other members.
 ///
 /// @param inspection this member's logs and queries, as JSON.
 public record DashboardRequests(
@@ -49,7 +51,7 @@ public record DashboardRequests(
             case WebRequests.WebResult.Responded(int status, String text) ->
                     CommandResponse.ofMessage(status, text);
             case WebRequests.WebResult.NoResponse(String reason) ->
-                    CommandResponse.ofMessage(502, "the member does not answer: " + reason);
+                    CommandResponse.ofMessage(502, "the member is unreachable: " + reason);
         };
     }
 }

@@ -8,10 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.rest.api.ApiJson;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
 
 /// The JSON object that a command carries.
 public final class JsonBody {
@@ -26,7 +29,7 @@ public final class JsonBody {
 
     private JsonBody() {}
 
-    /// What a client has sent.
+    /// The result of parsing the body that a client has sent.
     sealed interface ParseResult {
 
         record Parsed(ObjectNode object) implements ParseResult {}
@@ -47,16 +50,16 @@ public final class JsonBody {
                                     StreamReadConstraints.DEFAULT_MAX_NAME_LEN,
                                     StreamReadConstraints.DEFAULT_MAX_NUM_LEN));
         } catch (JsonProcessingException | IllegalArgumentException notJson) {
-            // Told below, without the parser's words, which quote the body.
+            // The error is reported below without the parser's message, which quotes the body.
         }
-        return new ParseResult.Unusable("the body is no JSON object");
+        return new ParseResult.Unusable("the body is not a JSON object");
     }
 
     public static ObjectNode empty() {
         return JSON.createObjectNode();
     }
 
-    /// Null when the text is no JSON object.
+    /// Returns null if the text is not a JSON object.
     public static @Nullable ObjectNode parse(String text) {
         try {
             return JSON.readTree(text) instanceof ObjectNode object ? object : null;
@@ -69,7 +72,7 @@ public final class JsonBody {
         try {
             return JSON.writeValueAsString(node);
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a JSON tree always has a text", impossible);
+            throw new IllegalStateException("cannot write a JSON tree as text", impossible);
         }
     }
 
@@ -103,7 +106,7 @@ public final class JsonBody {
         return BooleanSetting.of(node.asText(""));
     }
 
-    /// For a field that has to say true or false.
+    /// Returns the error message for a field that must be true or false.
     static String notBoolean(String field, JsonNode found) {
         return "%s is %s, expected true or false".formatted(field, write(found));
     }

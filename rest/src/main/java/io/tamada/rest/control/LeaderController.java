@@ -13,8 +13,10 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
-import java.time.Instant;
+
 import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
 
 /// Requests a switchover or a failover.
 @Controller
@@ -52,7 +54,9 @@ final class LeaderController {
                                                     CommandSchemas.LeaderChangeBody.class)))
     @ApiResponse(responseCode = "200", description = "The leader has changed.")
     @ApiResponse(responseCode = "202", description = "The switchover is scheduled.")
-    @ApiResponse(responseCode = "412", description = "The state of the cluster does not permit it.")
+    @ApiResponse(
+            responseCode = "412",
+            description = "The state of the cluster does not permit the switchover.")
     HttpResponse<byte[]> switchover(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());
@@ -69,7 +73,7 @@ final class LeaderController {
 
     /// Cancels the scheduled switchover.
     @Delete("/switchover")
-    @ApiResponse(responseCode = "200", description = "It is cancelled.")
+    @ApiResponse(responseCode = "200", description = "The scheduled switchover is canceled.")
     @ApiResponse(responseCode = "404", description = "No switchover is scheduled.")
     HttpResponse<byte[]> cancelSwitchover(Caller caller) {
         ports.onCommand().accept(caller.author());
@@ -87,7 +91,9 @@ final class LeaderController {
                                             implementation =
                                                     CommandSchemas.LeaderChangeBody.class)))
     @ApiResponse(responseCode = "200", description = "The leader has changed.")
-    @ApiResponse(responseCode = "412", description = "The state of the cluster does not permit it.")
+    @ApiResponse(
+            responseCode = "412",
+            description = "The state of the cluster does not permit the failover.")
     HttpResponse<byte[]> failover(
             Caller caller, HttpRequest<?> request, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());

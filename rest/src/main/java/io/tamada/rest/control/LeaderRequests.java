@@ -2,6 +2,7 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -16,14 +17,16 @@ import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.platform.runtime.IsoTimestamp;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// `/switchover` and `/failover`: writes the request, and waits for what comes of it. The deciding
 /// is done by the members themselves.
@@ -34,10 +37,10 @@ final class LeaderRequests {
     private static final String SCHEDULED_AT = "scheduled_at";
     private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
 
-    /// How long the caller waits at least for what comes of a request, as in Patroni.
+    /// The minimum time for which the caller waits for the result of a request, as in Patroni.
     private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(20);
 
-    /// @param waits stands still for a moment between two looks at the store.
+    /// @param waits pauses between two polls of etcd.
     record LeaderRequestPorts(
             ControlStore store,
             PeerProbe peers,
@@ -97,7 +100,7 @@ final class LeaderRequests {
     private static @Nullable String whyNotUnderstood(ObjectNode body) {
         JsonNode at = body.path(SCHEDULED_AT);
         return at.isTextual() && at.textValue().isBlank()
-                ? SCHEDULED_AT + " is empty; leave it out for now"
+                ? SCHEDULED_AT + " is empty; omit it to act immediately"
                 : null;
     }
 
@@ -126,7 +129,7 @@ final class LeaderRequests {
                 at);
         if (!(ports.store().read(DCS_TIMEOUT)
                 instanceof ClusterReadResult.Seen(ClusterView view, _))) {
-            return CommandResponse.ofMessage(503, "the cluster cannot be read from the store");
+            return CommandResponse.ofMessage(503, "the cluster state cannot be read from etcd");
         }
         ClusterConfig config = view.config() == null ? ClusterConfig.DEFAULTS : view.config();
         CommandResponse refused = whyRefused(asked, leader, candidate, at, config.pause());
@@ -240,7 +243,7 @@ final class LeaderRequests {
                                         stopped, Duration.ofNanos(System.nanoTime() - sentNanos)));
     }
 
-    /// Looks at the store until another member leads or the request is gone.
+    /// Polls etcd until another member is the leader or the request has been removed.
     private CommandResponse result(
             RequestedChange wanted, ClusterView before, ClusterConfig config) {
         Duration twoCycles = config.loopWait().multipliedBy(2);
@@ -331,7 +334,7 @@ final class LeaderRequests {
     CommandResponse delete() {
         if (!(ports.store().read(DCS_TIMEOUT)
                 instanceof ClusterReadResult.Seen(ClusterView view, _))) {
-            return CommandResponse.ofMessage(503, "the cluster cannot be read from the store");
+            return CommandResponse.ofMessage(503, "the cluster state cannot be read from etcd");
         }
         FailoverRequest request = view.failover();
         if (request == null || !request.isCancellable()) {

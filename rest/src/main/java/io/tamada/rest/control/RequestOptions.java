@@ -2,11 +2,14 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The fields of `/switchover`, `/failover` and `/restart` that Patroni does not have.
 public final class RequestOptions {
@@ -28,7 +31,7 @@ public final class RequestOptions {
         }
         Duration wait = waitTime(body);
         return wait == null || wait.compareTo(StopOptions.MAX_WAIT) > 0
-                ? "%s is %s, expected a time of at most %d minutes, such as 60 or \"5min\""
+                ? "%s is %s, expected a duration of at most %d minutes, such as 60 or \"5min\""
                         .formatted(
                                 WAIT,
                                 CommandResponse.plain(JsonBody.write(body.path(WAIT))),
@@ -36,7 +39,7 @@ public final class RequestOptions {
                 : null;
     }
 
-    /// Of a body that [#whyInvalid] has accepted.
+    /// Reads the options from a body that [#whyInvalid] has accepted.
     static StopOptions stop(ObjectNode body) {
         Duration wait = waitTime(body);
         return new StopOptions(

@@ -12,6 +12,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
+
 import org.jspecify.annotations.Nullable;
 
 /// Restarts, reloads and reinitializes this member's PostgreSQL server.
@@ -51,14 +52,14 @@ final class ServerController {
 
     /// Cancels a scheduled or waiting restart.
     @Delete("/restart")
-    @ApiResponse(responseCode = "200", description = "It is cancelled.")
+    @ApiResponse(responseCode = "200", description = "The restart is canceled.")
     @ApiResponse(responseCode = "404", description = "No restart is scheduled.")
     HttpResponse<byte[]> cancelRestart(Caller caller) {
         ports.onCommand().accept(caller.author());
         return servers.forget().toResponse();
     }
 
-    /// Replaces the data directory of this standby with a new copy.
+    /// Re-clones this standby, which replaces its data directory.
     @Post("/reinitialize")
     @RequestBody(
             content =
@@ -67,7 +68,7 @@ final class ServerController {
                                     @Schema(
                                             implementation =
                                                     CommandSchemas.ReinitializeBody.class)))
-    @ApiResponse(responseCode = "200", description = "The copy has started.")
+    @ApiResponse(responseCode = "200", description = "The re-clone has started.")
     @ApiResponse(responseCode = "503", description = "The request was refused.")
     HttpResponse<byte[]> reinitialize(Caller caller, @Body @Nullable String body) {
         ports.onCommand().accept(caller.author());

@@ -2,6 +2,7 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
@@ -14,17 +15,19 @@ import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Durations;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// `/restart` and `/reinitialize`: what is asked of this member's own server. The loop does it; who
-/// asks for a restart waits for what came of it.
+/// Handles `/restart` and `/reinitialize`, the requests for this member's own server. The HA loop
+/// executes them, and the client of a restart waits for the result.
 final class ServerRequestApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerRequestApi.class);
@@ -78,7 +81,7 @@ final class ServerRequestApi {
         LOG.debug("received restart request: {}", body);
         Snapshot now = snapshots.latest();
         if (now == null) {
-            return CommandResponse.ofMessage(503, "the agent has just started");
+            return CommandResponse.ofMessage(503, "the agent is still starting; retry later");
         }
         if (body.has("schedule") && now.config().pause()) {
             return CommandResponse.ofMessage(500, "Can't schedule restart in the paused state");
@@ -171,7 +174,7 @@ final class ServerRequestApi {
         if (now == null || now.config().pause()) {
             why = "the cluster is paused";
         } else if (status != null && !status.postmasterStart().equals(entry.postmasterStart())) {
-            why = "the server was restarted since it was scheduled";
+            why = "the server was restarted after this restart was scheduled";
         } else if (!isMet(filter(entry.conditions()), now)) {
             why = "restart conditions are not satisfied";
         } else {
@@ -182,10 +185,10 @@ final class ServerRequestApi {
             why = underWay();
         }
         if (why == null) {
-            LOG.info("the scheduled restart begins");
+            LOG.info("starting the scheduled restart");
             wake.run();
         } else {
-            LOG.warn("the scheduled restart is left out: {}", why);
+            LOG.warn("skipping the scheduled restart: {}", why);
         }
     }
 
@@ -202,7 +205,8 @@ final class ServerRequestApi {
                 && ticket.request() instanceof ServerRequest.Restart restart
                 && restart.options().waitTime().isPositive()) {
             serverRequests.finish(
-                    new ServerRequestResult.Failed("it was cancelled while it waited"));
+                    new ServerRequestResult.Failed(
+                            "the restart was cancelled while it was waiting"));
             wake.run();
             return CommandResponse.ofMessage(200, "waiting restart cancelled");
         }
@@ -287,8 +291,8 @@ final class ServerRequestApi {
         };
     }
 
-    /// As `server_version_num`; null when it cannot be read. PostgreSQL 10 and later have two
-    /// parts.
+    /// Converts a version to the form of `server_version_num`; returns null if it is invalid. The
+    /// versions of PostgreSQL 10 and later have two parts.
     private static @Nullable Integer version(String text) {
         if (!text.matches("[0-9]{1,3}(\\.[0-9]{1,3}){0,2}")) {
             return null;
@@ -345,7 +349,7 @@ final class ServerRequestApi {
                 serverRequests.submit(new ServerRequest.Reinitialize(fromLeader), time.now());
         if (ticket == null && JsonBody.booleanValue(body, "force")) {
             serverRequests.finish(
-                    new ServerRequestResult.Failed("called off: a new copy is asked for"));
+                    new ServerRequestResult.Failed("cancelled by a forced reinitialize request"));
             ticket = serverRequests.submit(new ServerRequest.Reinitialize(fromLeader), time.now());
         }
         if (ticket == null) {

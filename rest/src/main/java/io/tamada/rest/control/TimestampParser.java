@@ -1,5 +1,7 @@
 package io.tamada.rest.control;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -10,13 +12,11 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/// A moment that somebody has written down, in the forms that leave no doubt: the year first, then
-/// month and day, and a time of the day. ISO 8601 is one of them, with its dashes and colons or
-/// without.
+/// A timestamp in an unambiguous form: the year first, then the month, the day and a time of day.
+/// This includes ISO 8601, with or without dashes and colons.
 ///
-/// @param zone null where none was named.
+/// @param zone null if the text has no time zone.
 public record TimestampParser(LocalDateTime time, @Nullable ZoneId zone) {
 
     private static final Pattern FORM =
@@ -31,7 +31,7 @@ public record TimestampParser(LocalDateTime time, @Nullable ZoneId zone) {
 
     private static final Pattern OFFSET = Pattern.compile("([-+])(\\d{1,2})(?::?(\\d{2}))?");
 
-    /// Null when the text is none, or could be several.
+    /// Returns null if the text is not a timestamp or is ambiguous.
     public static @Nullable TimestampParser parse(String text) {
         Matcher parts = FORM.matcher(text.strip());
         if (!parts.matches()) {
@@ -46,7 +46,7 @@ public record TimestampParser(LocalDateTime time, @Nullable ZoneId zone) {
         }
     }
 
-    /// @param absent the zone that counts where none was named.
+    /// @param absent the time zone that applies if the text has none.
     public OffsetDateTime in(ZoneId absent) {
         return time.atZone(zone == null ? absent : zone).toOffsetDateTime();
     }
@@ -61,7 +61,7 @@ public record TimestampParser(LocalDateTime time, @Nullable ZoneId zone) {
         String half = parts.group("half");
         if (half != null) {
             if (hour < 1 || hour > 12) {
-                throw new DateTimeException("no hour of half a day");
+                throw new DateTimeException("invalid hour for a 12-hour clock");
             }
             hour = hour % 12 + (half.equalsIgnoreCase("PM") ? 12 : 0);
         }
@@ -95,7 +95,7 @@ public record TimestampParser(LocalDateTime time, @Nullable ZoneId zone) {
         return switch (text.toUpperCase(Locale.ROOT)) {
             case "Z", "UTC", "GMT" -> ZoneOffset.UTC;
             case String _ when text.matches("[A-Za-z]+(/[A-Za-z_-]+)*") -> ZoneId.of(text);
-            default -> throw new DateTimeException("no zone");
+            default -> throw new DateTimeException("invalid time zone");
         };
     }
 }

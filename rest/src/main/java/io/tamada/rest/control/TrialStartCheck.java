@@ -1,6 +1,9 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +12,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the trial start of this member's server with a timeout, for `POST /start-check` and before
 /// planned stops. Concurrent requests share one trial, so a hung disk blocks only one thread.
@@ -20,6 +22,8 @@ public final class TrialStartCheck {
     /// Shorter than the time that the command line waits for an answer.
     static final Duration TIMEOUT = Duration.ofSeconds(8);
 
+    /// The result of a start check.
+    ///
     /// @param problems why the server would not start; empty if it would, or if that is not known.
     /// @param error why the check gave no result; null if it gave one.
     public record TrialStartResult(List<String> problems, @Nullable String error) {

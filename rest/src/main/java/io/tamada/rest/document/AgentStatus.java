@@ -13,20 +13,30 @@ import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
 import io.tamada.rest.health.HealthVerdict;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// The state of the agent that responds. Tamada adds it to Patroni's documents as `tamada`.
 ///
 /// @param version the version of Tamada.
+/// @param member the name of this member.
 /// @param unhealthy why the health check has failed.
 /// @param replaysOwnWal present while a standby still replays the WAL that it had at its start.
-/// @param replayWait why WAL replay waits on purpose.
+/// @param replayWait why WAL replay is deliberately waiting.
 /// @param promotes true while the server is being promoted.
 /// @param rule the latest decision of the HA loop.
+/// @param pause the reason and the end of maintenance mode, if either was given.
 /// @param whyNot why this member is not eligible as the leader.
+/// @param guard the state of the guard.
+/// @param watchdog the state of the kernel watchdog.
+/// @param storage the free disk space, and any storage failure.
 /// @param loginFailure why new clients cannot log in.
+/// @param slots the replication slots of the local server.
+/// @param rejoin present while this member is rejoining the cluster.
 /// @param clientGateShut true while the primary blocks client connections.
+/// @param replication the lag of each connected standby.
 /// @param storeFailure why etcd is unreachable.
 public record AgentStatus(
         String version,
@@ -55,6 +65,8 @@ public record AgentStatus(
 
     /// A decision of the HA loop.
     ///
+    /// @param code the rule code.
+    /// @param sentence the message of the rule.
     /// @param because the facts that made the rule apply.
     public record RuleStatus(String code, String sentence, String because) {}
 
@@ -72,9 +84,9 @@ public record AgentStatus(
     ///
     /// @param mode `off`, `automatic` or `required`.
     /// @param state `off`, `ready`, `armed`, `fired` or `unavailable`.
-    /// @param reason why it is unavailable.
-    /// @param kills the number of processes that it has killed.
-    /// @param repairs the number of times that it had to be restarted.
+    /// @param reason why the layer is unavailable.
+    /// @param kills the number of processes that the layer has killed.
+    /// @param repairs the number of times that the layer had to be restarted.
     public record FencingLayerStatus(
             String mode,
             String state,
@@ -95,6 +107,10 @@ public record AgentStatus(
     /// The file systems of the data directory and of the WAL.
     ///
     /// @param trouble what is wrong with the storage.
+    /// @param freeBytes the free space on the file system of the data directory.
+    /// @param totalBytes the size of that file system.
+    /// @param walFreeBytes the free space for the WAL, if the WAL is on another file system.
+    /// @param walTotalBytes the size of the WAL's file system.
     public record StorageStatus(
             @Nullable String trouble,
             @Nullable Long freeBytes,
@@ -117,7 +133,7 @@ public record AgentStatus(
 
     /// @param snapshot null before the first cycle of the HA loop.
     /// @param status a recent response of PostgreSQL; null if the document does not describe the
-    // server.
+    ///     server.
     static AgentStatus of(
             DocumentHeader header,
             @Nullable Snapshot snapshot,

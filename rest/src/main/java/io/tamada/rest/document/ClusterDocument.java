@@ -6,15 +6,19 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.rest.health.HealthVerdict;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The topology of the cluster, in the format of Patroni 4.
 ///
 /// @param members the members, ordered by name.
 /// @param pause true if the cluster is in maintenance mode.
+/// @param scheduledSwitchover present if a switchover is scheduled.
 /// @param scope the name of the cluster.
+/// @param tamada the state of the agent that responds.
 /// @param membership present only on a node with managed etcd.
 public record ClusterDocument(
         List<ClusterMember> members,

@@ -1,6 +1,7 @@
 package io.tamada.rest.document;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
@@ -9,19 +10,34 @@ import io.tamada.core.net.HostPort;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
 
 /// A member as it has published itself in etcd. The leader has no positions and no lags. Those of
 /// a standby are the text `unknown` if the standby has not published them.
 ///
+/// @param name the name of the member.
 /// @param role `leader`, `standby_leader`, `sync_standby`, `quorum_standby` or `replica`.
 /// @param state the replication state of a standby, or else the state of the server.
 /// @param apiUrl absent only in the overview, for a member that has disappeared.
+/// @param host the host at which clients reach PostgreSQL.
+/// @param port the port of PostgreSQL.
+/// @param poolerPort the port of the read-write pooler, if pooling is enabled.
+/// @param timeline the timeline of the server.
 /// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
+/// @param pendingRestart true if a changed parameter requires a restart.
 /// @param pendingRestartReason the changed parameters that require a restart, by name.
 /// @param whyNot why the member is not eligible as the leader.
+/// @param tags the tags of the member.
+/// @param rejoin present while the member is rejoining the cluster.
+/// @param receiveLag like `lag`, for the received WAL position.
+/// @param receiveLsn the WAL position up to which the standby has received WAL.
+/// @param replayLag like `lag`, for the replayed WAL position.
+/// @param replayLsn the WAL position up to which the standby has replayed WAL.
 /// @param lag the distance in bytes from the position that the leader published last.
+/// @param lsn the WAL position that the standby published last.
 public record ClusterMember(
         String name,
         String role,

@@ -6,10 +6,12 @@ import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.rest.MonitoringState.EventTotals;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The metrics with the labels `cluster` and `node`. The leader reports on every standby, because
 /// a failed standby cannot report on itself.
@@ -27,18 +29,18 @@ final class ClusterMetrics {
         String self = facts.header().member().value();
         metrics.gauge(
                 "patroni_patroni_version",
-                "The Patroni version whose API is spoken.",
+                "Patroni version whose API this agent implements, in the label version.",
                 Tags.of("version", facts.header().patroniVersion()),
                 1);
         metrics.gauge(
                 "patroni_cluster_leader",
-                "1 if this node leads, 0 otherwise.",
+                "1 if this member is the leader, 0 otherwise.",
                 cluster.and("node", self),
                 facts.leads() ? 1 : 0);
         if (totals != null) {
             metrics.gauge(
                     "patroni_failover_count",
-                    "Failovers of the cluster, without switchovers.",
+                    "Number of failovers in the cluster, excluding switchovers.",
                     cluster,
                     (double) totals.failovers());
         }
@@ -55,17 +57,18 @@ final class ClusterMetrics {
             LagSample lag = lag(name, view, status);
             metrics.gauge(
                     "postgresql_streaming_replication_connected",
-                    "1 if the standby replicates, 0 otherwise.",
+                    "1 if the standby is replicating, 0 otherwise.",
                     labels,
                     lag.equals(DISCONNECTED) ? 0 : 1);
             metrics.gauge(
                     "postgresql_replication_lag_bytes",
-                    "How far its replay is behind; -1 when it is disconnected.",
+                    "Replay lag of the standby in bytes; -1 if the standby is disconnected.",
                     labels,
                     (double) lag.bytes());
             metrics.gauge(
                     "postgresql_replication_lag_seconds",
-                    "The same in time; NaN behind a cascade.",
+                    "Replay lag of the standby in seconds; -1 if the standby is disconnected,"
+                            + " NaN for a cascading standby.",
                     labels,
                     lag.seconds());
         }

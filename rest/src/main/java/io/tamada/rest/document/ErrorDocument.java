@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An error response of an endpoint outside `/v1`.
 ///
-/// @param error a message for people.
+/// @param error a human-readable message.
 /// @param membership present only in the response of `/cluster` on a node with managed etcd that
 // has not read the cluster's state yet.
 public record ErrorDocument(String error, @Nullable MembershipDocument membership) {

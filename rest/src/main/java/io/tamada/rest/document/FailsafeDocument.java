@@ -3,19 +3,24 @@ package io.tamada.rest.document;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The request of a leader that asks for an acknowledgement in failsafe mode, in Patroni's format.
 ///
 /// @param name the name of the leader.
+/// @param connUrl the URL of the leader's PostgreSQL server.
+/// @param apiUrl the URL of the leader's REST API.
 /// @param slots the positions of the leader's replication slots in bytes, by name.
 public record FailsafeDocument(
         String name, String connUrl, String apiUrl, Map<String, Long> slots) {
@@ -27,7 +32,7 @@ public record FailsafeDocument(
     public static final String LSN_HEADER = "lsn";
 
     /// The response header with the validity of the acknowledgement in milliseconds. Patroni does
-    // not send it.
+    /// not send it.
     public static final String TTL_HEADER = "x-tamada-consent-ms";
 
     private static final ObjectMapper JSON = new ObjectMapper();

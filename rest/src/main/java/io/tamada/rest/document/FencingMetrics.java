@@ -4,41 +4,43 @@ import io.tamada.core.fencing.FencingStatus;
 import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.fencing.FencingStatus.LayerState;
 
-/// The rungs of the fencing ladder outside the agent's process; those that are off are left out.
+/// The metrics of the fencing layers outside the agent's process. Disabled layers are omitted.
 final class FencingMetrics {
 
     private FencingMetrics() {}
 
     static void write(Metrics metrics, FencingStatus fencing) {
-        layer(metrics, "tamada_guard", fencing.guard());
+        layer(metrics, "tamada_guard", "guard", fencing.guard());
         if (fencing.guard().state() != LayerState.OFF) {
             metrics.counter(
                     "tamada_guard_kills_total",
-                    "Processes that the guard has killed since it began.",
+                    "Number of processes that the guard has killed since it started.",
                     fencing.guard().kills());
             metrics.counter(
                     "tamada_guard_repairs_total",
-                    "How often this agent had to put another guard in place.",
+                    "Number of times that this agent had to replace the guard process.",
                     fencing.guard().repairs());
         }
-        layer(metrics, "tamada_watchdog", fencing.watchdog());
+        layer(metrics, "tamada_watchdog", "watchdog", fencing.watchdog());
     }
 
-    private static void layer(Metrics metrics, String name, Layer layer) {
+    private static void layer(Metrics metrics, String name, String subject, Layer layer) {
         if (layer.state() == LayerState.OFF) {
             return;
         }
         metrics.gauge(
                 name + "_ready",
-                "1 if it is there, 0 if it is wanted and is not.",
+                "1 if the " + subject + " is available, 0 if it is enabled but unavailable.",
                 layer.state() != LayerState.UNAVAILABLE);
         metrics.gauge(
                 name + "_armed",
-                "1 if it has a deadline, 0 otherwise.",
+                "1 if the " + subject + " is armed with a deadline, 0 otherwise.",
                 layer.state() == LayerState.ARMED);
         metrics.gauge(
                 name + "_fired",
-                "1 if the deadline has passed and no server may run, 0 otherwise.",
+                "1 if the deadline of the "
+                        + subject
+                        + " has passed and no server may run, 0 otherwise.",
                 layer.state() == LayerState.FIRED);
     }
 }

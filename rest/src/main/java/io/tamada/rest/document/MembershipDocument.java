@@ -4,8 +4,10 @@ import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.membership.MembershipStep;
 import io.tamada.core.membership.NodeRecord;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// The nodes that share the managed etcd, as this node sees them.
 ///
@@ -19,6 +21,10 @@ public record MembershipDocument(
         List<MembershipNode> nodes) {
 
     /// A decision about the membership, and the facts on which it is based.
+    ///
+    /// @param code the rule code.
+    /// @param sentence the message of the rule.
+    /// @param because the facts that made the rule apply.
     public record MembershipRuleStatus(
             String code, String sentence, String because, List<String> evidence) {}
 

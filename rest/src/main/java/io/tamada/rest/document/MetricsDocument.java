@@ -13,18 +13,20 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.health.HealthFacts.SyncRole;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The body of `GET /metrics`: all of Patroni's metrics, and Tamada's, which begin with `tamada_`.
 public final class MetricsDocument {
 
     private MetricsDocument() {}
 
-    /// @param term the write deadline, or null when this member does not lead.
+    /// @param term the write deadline, or null if this member is not the leader.
     public static byte[] of(
             StatusFacts facts, WriteDeadline.@Nullable Term term, Monotonic now, AgentFacts agent) {
         Metrics metrics = new Metrics(facts.header().scope(), facts.header().member().value());
@@ -41,7 +43,7 @@ public final class MetricsDocument {
         ServerStatus status = facts.status();
         metrics.gauge(
                 "patroni_version",
-                "Version of the Patroni API that is spoken, two digits a part.",
+                "Patroni version whose API this agent implements, with two digits for each part.",
                 versionNumber(facts.header().patroniVersion()));
         metrics.gauge(
                 "patroni_postgres_running",
@@ -49,19 +51,19 @@ public final class MetricsDocument {
                 facts.state().equals("running"));
         metrics.gauge(
                 "patroni_postmaster_start_time",
-                "When PostgreSQL was started, in seconds since 1970.",
+                "Start time of PostgreSQL as a Unix timestamp.",
                 status == null ? 0 : PostgresTimestamp.epochSeconds(status.postmasterStart()));
         metrics.gauge(
                 "patroni_primary",
-                "1 if this member runs as the primary, 0 otherwise.",
+                "1 if this member is running as the primary, 0 otherwise.",
                 facts.role().equals("primary"));
         metrics.gauge(
                 "patroni_master",
-                "The name of patroni_primary before Patroni 4.",
+                "Same as patroni_primary, under the name used before Patroni 4.",
                 facts.role().equals("primary"));
         metrics.gauge(
                 "patroni_standby_leader",
-                "1 if this member leads a standby cluster, 0 otherwise.",
+                "1 if this member is the leader of a standby cluster, 0 otherwise.",
                 facts.role().equals("standby_leader"));
         metrics.gauge(
                 "patroni_replica",
@@ -83,24 +85,25 @@ public final class MetricsDocument {
         Lsn received = standby == null ? null : standby.received();
         metrics.counter(
                 "patroni_xlog_location",
-                "Position in the write-ahead log in bytes, 0 if this is no primary.",
+                "Current WAL position in bytes, 0 if this member is not the primary.",
                 bytes(status == null || standby != null ? null : status.written()));
         metrics.counter(
                 "patroni_xlog_received_location",
-                "Received position in bytes, 0 if this is no replica.",
+                "Received WAL position in bytes, 0 if this member is not a standby.",
                 bytes(received == null ? replayed : received));
         metrics.counter(
                 "patroni_xlog_replayed_location",
-                "Replayed position in bytes, 0 if this is no replica.",
+                "Replayed WAL position in bytes, 0 if this member is not a standby.",
                 bytes(replayed));
         String timestamp = standby == null ? null : standby.replayTimestamp();
         metrics.gauge(
                 "patroni_xlog_replayed_timestamp",
-                "Commit time of the last replayed transaction in seconds since 1970, or 0.",
+                "Commit time of the last replayed transaction as a Unix timestamp, 0 if"
+                        + " there is none.",
                 timestamp == null ? 0 : PostgresTimestamp.epochSeconds(timestamp));
         metrics.gauge(
                 "patroni_xlog_paused",
-                "1 if replay is paused, 0 otherwise.",
+                "1 if WAL replay is paused, 0 otherwise.",
                 standby != null && standby.replayPaused());
     }
 
@@ -108,11 +111,11 @@ public final class MetricsDocument {
         ServerStatus status = facts.status();
         metrics.gauge(
                 "patroni_postgres_streaming",
-                "1 if PostgreSQL streams from another member, 0 otherwise.",
+                "1 if PostgreSQL is streaming WAL from another member, 0 otherwise.",
                 Member.STREAMING.equals(facts.replicationState()));
         metrics.gauge(
                 "patroni_postgres_in_archive_recovery",
-                "1 if PostgreSQL replicates from the archive, 0 otherwise.",
+                "1 if PostgreSQL is restoring WAL from the archive, 0 otherwise.",
                 Member.IN_ARCHIVE_RECOVERY.equals(facts.replicationState()));
         metrics.gauge(
                 "patroni_postgres_server_version",
@@ -132,22 +135,22 @@ public final class MetricsDocument {
                         : facts.reading().state().reported(facts.paused());
         metrics.gauge(
                 "patroni_postgres_state",
-                "State of PostgreSQL as Patroni numbers it, 5 is running, -1 is unknown.",
+                "State of PostgreSQL in Patroni's numbering, such as 5 for running; -1 if unknown.",
                 state == null ? -1 : state.number());
     }
 
     private static void cluster(Metrics metrics, StatusFacts facts) {
         metrics.gauge(
                 "patroni_cluster_unlocked",
-                "1 if nobody holds the leader key, 0 otherwise.",
+                "1 if no member holds the leader lock, 0 otherwise.",
                 facts.clusterUnlocked());
         metrics.gauge(
                 "patroni_failsafe_mode_is_active",
-                "1 if failsafe mode keeps the leader, 0 otherwise.",
+                "1 if failsafe mode is currently keeping the leader in its role, 0 otherwise.",
                 facts.failsafeActive());
         metrics.gauge(
                 "patroni_dcs_last_seen",
-                "When the store last answered, in seconds since 1970.",
+                "Time of the last successful contact with etcd as a Unix timestamp.",
                 (double) facts.dcsLastSeen());
         metrics.gauge(
                 "patroni_is_paused", "1 if the cluster is paused, 0 otherwise.", facts.paused());
@@ -164,7 +167,7 @@ public final class MetricsDocument {
                         && view.failsafe().urls().containsKey(facts.header().member().value()));
         metrics.gauge(
                 "patroni_failover_priority",
-                "The tag failover_priority of this member.",
+                "Value of the failover_priority tag of this member.",
                 facts.header().tags().failoverPriority());
     }
 
@@ -172,7 +175,8 @@ public final class MetricsDocument {
             Metrics metrics, StatusFacts facts, WriteDeadline.@Nullable Term term, Monotonic now) {
         metrics.gauge(
                 "tamada_lease_remaining_seconds",
-                "How long this member may still write, 0 if it does not lead.",
+                "Seconds for which this member may still accept writes unless it renews"
+                        + " its lease, 0 if it is not the leader.",
                 term == null ? 0 : remaining(now.until(term.mayWriteUntil())));
         Snapshot snapshot = facts.snapshot();
         if (snapshot != null) {
@@ -192,27 +196,27 @@ public final class MetricsDocument {
     private static void loop(Metrics metrics, Snapshot snapshot, Monotonic now) {
         metrics.counter(
                 "tamada_ticks_total",
-                "Rounds of the loop since the agent was started.",
+                "Number of HA loop cycles since the agent started.",
                 snapshot.ticks());
         metrics.gauge(
                 "tamada_last_tick_age_seconds",
-                "Time since the loop ended its last round.",
+                "Seconds since the last HA loop cycle ended.",
                 remaining(snapshot.at().until(now)));
         metrics.counter(
                 "tamada_leader_changes_total",
-                "How often this agent has seen the leader change.",
+                "Number of leader changes that this agent has observed.",
                 snapshot.leaderChanges());
         if (snapshot.viewAt() != null) {
             metrics.gauge(
                     "tamada_dcs_last_read_age_seconds",
-                    "Time since the last good reading of the store was asked for.",
+                    "Seconds since the start of the last successful read from etcd.",
                     remaining(snapshot.viewAt().until(now)));
         }
         FencingMetrics.write(metrics, snapshot.fencing());
         RuleId rule = snapshot.decision().rule();
         metrics.gauge(
                 "tamada_rule_info",
-                "The rule in force, by code and sentence.",
+                "Always 1; the labels contain the code and the message of the current HA rule.",
                 Tags.of("code", rule.code(), "sentence", rule.message()),
                 1);
     }
@@ -241,14 +245,15 @@ public final class MetricsDocument {
                 (labels, lag) ->
                         metrics.gauge(
                                 "tamada_replication_lag_bytes",
-                                "How far a connected standby's replay is behind, in bytes.",
+                                "Replay lag of a connected standby in bytes.",
                                 labels,
                                 lag.doubleValue()));
         lagSeconds.forEach(
                 (labels, lag) ->
                         metrics.gauge(
                                 "tamada_replication_lag_seconds",
-                                "How long ago what a standby has confirmed was written here.",
+                                "Lag of a connected standby in seconds: the time between writing WAL on"
+                                        + " this server and the standby's confirmation.",
                                 labels,
                                 lag));
     }

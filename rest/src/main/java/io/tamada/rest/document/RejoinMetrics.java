@@ -16,17 +16,18 @@ final class RejoinMetrics {
         for (RejoinStep step : RejoinStep.values()) {
             metrics.gauge(
                     "tamada_rejoin_rung",
-                    "1 for the rejoin stage that this member is in.",
+                    "1 for the rejoin stage that this member is in, 0 for the other stages.",
                     Tags.of("rung", step.label()),
                     note != null && note.step() == step ? 1 : 0);
         }
         metrics.gauge(
                 "tamada_rejoin_attempt",
-                "The attempt of that rung, 0 when on none.",
+                "Number of the attempt in the current rejoin stage, 0 if this member is"
+                        + " not rejoining.",
                 note == null ? 0 : note.attempt());
         metrics.gauge(
                 "tamada_rejoin_unchanged_seconds",
-                "How long what is watched on the way back has not moved.",
+                "Seconds since the current rejoin stage last made progress.",
                 unchanged == null ? 0 : unchanged.doubleValue());
     }
 }

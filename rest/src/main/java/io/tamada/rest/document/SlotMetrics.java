@@ -13,7 +13,7 @@ final class SlotMetrics {
             if (slot.retainedBytes() != null) {
                 metrics.gauge(
                         "tamada_slot_retained_bytes",
-                        "WAL that a replication slot holds back, in bytes.",
+                        "Amount of WAL that a replication slot retains, in bytes.",
                         Tags.of("slot", slot.name(), "active", Boolean.toString(slot.active())),
                         slot.retainedBytes().doubleValue());
             }

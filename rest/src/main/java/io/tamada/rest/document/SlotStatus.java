@@ -2,12 +2,15 @@ package io.tamada.rest.document;
 
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// A replication slot of the local server.
 ///
 /// @param type `physical` or `logical`.
+/// @param active true if the slot is in use.
 /// @param retainedBytes the amount of WAL that the slot retains.
 /// @param lost true if WAL that the slot needs has been removed.
 public record SlotStatus(

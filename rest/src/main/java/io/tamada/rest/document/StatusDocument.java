@@ -7,6 +7,7 @@ import static io.tamada.rest.document.Fields.unlessEmpty;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.PendingRestart;
@@ -15,28 +16,41 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts.SyncRole;
 import io.tamada.rest.health.HealthVerdict;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The status of one member. It is the body of `/patroni` and of the health checks. Other members
 /// read it in a leader race, so it has Patroni's field names and types. A flag is either true or
 /// absent.
 ///
 /// @param state the state of PostgreSQL, such as `running`; `unknown` if it does not respond.
+/// @param postmasterStartTime when PostgreSQL was started.
 /// @param role the role of the server, such as `primary`, `standby_leader` or `replica`.
 /// @param serverVersion the value of `server_version_num`.
 /// @param xlog the WAL position of the server.
+/// @param syncStandby true if this member is a synchronous standby.
+/// @param quorumStandby true if this member is a quorum standby.
+/// @param timeline the timeline of the server.
 /// @param replicationState how a standby receives WAL: `streaming` or `in archive recovery`.
 /// @param replication the rows of `pg_stat_replication`.
 /// @param clusterUnlocked true if no member holds the leader lock.
+/// @param failsafeModeIsActive true while failsafe mode keeps the leader in its role.
 /// @param pause true if the cluster is in maintenance mode.
 /// @param watchdogFailed true if required fencing is unavailable.
 /// @param dcsLastSeen when the agent last reached etcd, in seconds since 1970.
+/// @param tags the tags of this member.
+/// @param databaseSystemIdentifier the system identifier of the PostgreSQL cluster.
 /// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
+/// @param pendingRestart true if a changed parameter requires a restart.
 /// @param pendingRestartReason the changed parameters that require a restart, by name.
+/// @param patroni the names of the cluster and the member.
 /// @param loggerQueueSize the number of log records that wait to be written, if it is unusual.
+/// @param loggerRecordsLost the number of log records that were dropped.
+/// @param tamada the fields that Patroni does not have.
 public record StatusDocument(
         String state,
         @Nullable String postmasterStartTime,

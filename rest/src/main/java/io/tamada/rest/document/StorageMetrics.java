@@ -3,9 +3,10 @@ package io.tamada.rest.document;
 import io.micrometer.core.instrument.Tags;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Storage.Space;
+
 import org.jspecify.annotations.Nullable;
 
-/// What the metrics say of the instance's storage.
+/// The metrics of the server's storage.
 final class StorageMetrics {
 
     private StorageMetrics() {}
@@ -16,7 +17,7 @@ final class StorageMetrics {
         }
         metrics.gauge(
                 "tamada_storage_takes_writes",
-                "1 if the last write to the storage ended well, 0 if it failed or hangs.",
+                "1 if the last test write to the storage succeeded, 0 if it failed or is hanging.",
                 storage.verdict() instanceof Storage.Good);
         free(metrics, "data", storage.data());
         free(metrics, "wal", storage.wal());
@@ -26,7 +27,8 @@ final class StorageMetrics {
         if (space != null) {
             metrics.gauge(
                     "tamada_disk_free_bytes",
-                    "Room that is left for the data, and for the WAL if elsewhere.",
+                    "Free disk space in bytes for the data directory, and for the WAL if it"
+                            + " is on another file system.",
                     Tags.of("filesystem", what),
                     (double) space.freeBytes());
         }

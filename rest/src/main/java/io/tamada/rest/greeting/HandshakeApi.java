@@ -2,21 +2,24 @@ package io.tamada.rest.greeting;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.port.TimeSource;
+
+import org.jspecify.annotations.Nullable;
+
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/// `GET /greeting`: first a challenge for whoever asks; then, to whoever proves with it that he has
-/// the secret, who we are, proven as well. A challenge serves once and not for long, so that a
-/// recorded proof is worth nothing.
+/// Serves `GET /greeting`. Any client receives a challenge. A client that uses it to prove
+/// knowledge of the cluster secret receives the signed description of this node. A challenge is
+/// valid only once and for a short time, so that a recorded proof cannot be replayed.
 ///
-/// Challenges are not remembered but signed with a key of this process: nobody can use up memory
-/// without the secret.
+/// Challenges are signed with a key of this process instead of being stored, so a client without
+/// the secret cannot consume memory.
 public final class HandshakeApi {
 
     static final String CHALLENGE = "challenge";
@@ -24,7 +27,7 @@ public final class HandshakeApi {
     static final String PROOF = "proof";
     static final String HANDSHAKE = "greeting";
 
-    /// The side that proves itself: the one that asks, or the one that answers.
+    /// The side that authenticates itself: the client or the server.
     static final String KNOCK = "knock";
 
     static final String OPEN = "open";
@@ -56,7 +59,7 @@ public final class HandshakeApi {
     /// @param body JSON.
     public record HandshakeResponse(int status, String body) {}
 
-    /// Sets the answer from now on. Before the first call nobody is told anything.
+    /// Sets the description for subsequent responses. Before the first call, none is sent.
     public void setOwnHandshake(Handshake handshake) {
         own = HandshakeCodec.of(handshake);
     }
@@ -69,11 +72,11 @@ public final class HandshakeApi {
         String nonce = query.getOrDefault(NONCE, "");
         if (!key.verify(query.getOrDefault(PROOF, ""), KNOCK, challenge, nonce)
                 || !isFirstUse(challenge)) {
-            return respond(REFUSED, "error", "this is no proof of the cluster's secret");
+            return respond(REFUSED, "error", "authentication with the cluster secret failed");
         }
         String text = own;
         if (text == null) {
-            return respond(NOT_YET, "error", "this node does not know itself yet");
+            return respond(NOT_YET, "error", "this node is still starting");
         }
         ObjectNode body = JSON.createObjectNode();
         body.put(HANDSHAKE, text);

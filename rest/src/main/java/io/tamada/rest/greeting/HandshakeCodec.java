@@ -5,15 +5,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A greeting as JSON. Unknown fields are passed over, so that a newer node can say more.
+/// Converts a handshake to and from JSON. Unknown fields are ignored, so that a newer node can add
+/// fields.
 final class HandshakeCodec {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,7 +66,7 @@ final class HandshakeCodec {
                     root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null,
                     root.path("votes").asBoolean(true));
         } catch (JsonProcessingException | IllegalArgumentException other) {
-            throw new IOException("its greeting cannot be understood", other);
+            throw new IOException("the handshake response is invalid", other);
         }
     }
 }

@@ -2,15 +2,17 @@ package io.tamada.rest.greeting;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.core.membership.Handshake;
+
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/// One round of greeting others: a nonce that only this round's answers can know.
+/// One round of handshakes with other nodes. Its nonce ties the responses to this round.
 public final class HandshakeRound {
 
-    /// Where to ask first.
+    /// The path of the first request.
     public static final String PATH = "/greeting";
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -26,13 +28,14 @@ public final class HandshakeRound {
         this.nonce = HexFormat.of().formatHex(bytes);
     }
 
-    /// Where to ask next, with the proof that the challenge asks for.
+    /// Returns the path of the second request, which contains the proof for the challenge.
     ///
-    /// @throws IOException when there is no challenge in the first answer.
+    /// @throws IOException if the first response contains no challenge.
     public String pathAfter(String challenged) throws IOException {
         String challenge = JSON.readTree(challenged).path(HandshakeApi.CHALLENGE).asText();
         if (!challenge.matches("[0-9a-f.]{1,200}")) {
-            throw new IOException("no node of ours answers there");
+            throw new IOException(
+                    "the server at this address is not a Tamada node with managed etcd");
         }
         return "%s?%s=%s&%s=%s&%s=%s"
                 .formatted(
@@ -45,12 +48,12 @@ public final class HandshakeRound {
                         key.sign(HandshakeApi.KNOCK, challenge, nonce));
     }
 
-    /// @throws IOException when whoever has answered has not proven that he has the secret.
+    /// @throws IOException if the server has not proved that it knows the cluster secret.
     public Handshake handshake(String answer) throws IOException {
         JsonNode root = JSON.readTree(answer);
         String text = root.path(HandshakeApi.HANDSHAKE).asText();
         if (!key.verify(root.path(HandshakeApi.PROOF).asText(), HandshakeApi.OPEN, nonce, text)) {
-            throw new IOException("it has not proven that it has the cluster's secret");
+            throw new IOException("the node did not authenticate with the cluster secret");
         }
         return HandshakeCodec.read(text);
     }

@@ -9,6 +9,7 @@ import io.tamada.rest.api.Problem;
 import io.tamada.rest.control.AccessControl;
 import io.tamada.rest.control.CommandResponse;
 import io.tamada.rest.control.RequestOrigin;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
         // An agent that was frozen finds commands in its socket that their clients have long since
         // abandoned. The operator may have solved the problem in another way by then.
         if (!request.isRead() && request.isAbandoned()) {
-            LOG.warn("{} is not carried out: its client has gone", request);
+            LOG.warn("{} was not executed, because its client has disconnected", request);
             return new Denied(HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE));
         }
         return admit(request, level);
@@ -72,7 +73,7 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
         if (level == AccessLevel.DASHBOARD && request.header(Caller.OPERATOR_HEADER) == null) {
             return new Denied(
                     CommandResponse.ofMessage(
-                                    403, "the header " + Caller.OPERATOR_HEADER + " is expected")
+                                    403, "the header " + Caller.OPERATOR_HEADER + " is required")
                             .toResponse());
         }
         AccessControl.ClientIdentity visitor =

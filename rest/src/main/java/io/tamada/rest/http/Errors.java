@@ -2,6 +2,7 @@ package io.tamada.rest.http;
 
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,7 +35,7 @@ final class Errors {
     }
 
     static ReadResponse notFound(String path) {
-        return of(path, Problem.of(404, "not_found", "there is nothing at " + path));
+        return of(path, Problem.of(404, "not_found", "there is no endpoint at " + path));
     }
 
     /// @param declared the methods of the path. `GET` implies `HEAD` and `OPTIONS`.

@@ -12,16 +12,19 @@ import io.tamada.rest.control.CommandResponse;
 import io.tamada.rest.control.MemberAddresses;
 import io.tamada.rest.document.ErrorDocument;
 import io.tamada.rest.document.FailsafeDocument;
-import java.net.InetAddress;
-import java.util.function.Supplier;
+
 import org.jspecify.annotations.Nullable;
 
-/// `POST /failsafe`: a leader that has lost the store asks for this member's consent. What is said
-/// here is hung up at the board; the loop obeys it.
+import java.net.InetAddress;
+import java.util.function.Supplier;
+
+/// Serves `POST /failsafe`, with which a leader that cannot reach etcd requests this member's
+/// acknowledgement. The acknowledgement is recorded in the shared failsafe state, and the HA loop
+/// honors it.
 ///
-/// Who may ask: where the API asks for a login, whoever has it; elsewhere whoever asks from the
-/// address of a member, as the last view of the store or this member's own record names them.
-/// Without any check, anybody in the network could put off a failover for ever.
+/// If the API has a password, the client must present it. Otherwise, the client must have the
+/// address of a member, according to the last state read from etcd or to this member's own record.
+/// Without a check, anyone on the network could postpone a failover indefinitely.
 public final class FailsafeApi {
 
     private final FailsafeState failsafeState;
@@ -31,8 +34,8 @@ public final class FailsafeApi {
     private final Supplier<RestServerSettings> settings;
     private final MemberAddresses addresses = new MemberAddresses();
 
-    /// @param settings as they are now; a reload may change them.
-    /// @param asked called after a consent was given, so that the loop takes note.
+    /// @param settings the current settings; a reload may change them.
+    /// @param asked called after an acknowledgement, so that the HA loop notices it.
     public FailsafeApi(
             Supplier<RestServerSettings> settings,
             FailsafeState failsafeState,
@@ -51,7 +54,7 @@ public final class FailsafeApi {
         RestServerSettings.BasicAuth login = settings.get().login();
         if (login != null) {
             if (AccessControl.whyUnknown(login, authorization) != null) {
-                CommandResponse refused = error(401, "a user name and a password are asked for");
+                CommandResponse refused = error(401, "a valid user name and password are required");
                 refused.headers().put("WWW-Authenticate", "Basic realm=\"tamada\"");
                 return refused;
             }
@@ -60,7 +63,7 @@ public final class FailsafeApi {
                     403,
                     from.getHostAddress()
                             + " is not the address of a member (restapi.connect_address); configure"
-                            + " restapi.authentication where members ask from other addresses");
+                            + " restapi.authentication if members connect from other addresses");
         }
         return null;
     }
@@ -68,7 +71,7 @@ public final class FailsafeApi {
     CommandResponse post(String body) {
         MemberName leader = FailsafeDocument.leaderOf(body);
         if (leader == null) {
-            return error(400, "the body is no JSON object with the leader's name");
+            return error(400, "the body must be a JSON object with the leader's name");
         }
         if (failsafeState.terms().ttl() == null) {
             return disabled();
@@ -108,6 +111,6 @@ public final class FailsafeApi {
     }
 
     private static CommandResponse disabled() {
-        return error(502, "failsafe mode is disabled, or cannot be recorded");
+        return error(502, "failsafe mode is disabled, or the acknowledgement cannot be recorded");
     }
 }

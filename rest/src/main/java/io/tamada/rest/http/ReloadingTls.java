@@ -14,16 +14,19 @@ import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestTls;
 import io.tamada.rest.tls.CipherList;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The server's side of TLS. A certificate, key or list of authorities that was renewed on disk
-/// counts for new connections a moment later; nothing has to be restarted or told.
+import javax.net.ssl.SSLException;
+
+/// The server side of TLS. A certificate, key or CA file that is renewed on disk takes effect for
+/// new connections shortly afterwards, without a restart or a reload.
 final class ReloadingTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
@@ -40,16 +43,16 @@ final class ReloadingTls {
                         () -> build(files),
                         problem -> {
                             if (problem == null) {
-                                LOG.info("restapi: the certificates were read again");
+                                LOG.info("restapi: reloaded the certificates");
                             } else {
                                 LOG.warn(
-                                        "restapi: {}; the certificates of before stay in use",
+                                        "restapi: {}; the previous certificates remain in use",
                                         problem.getMessage());
                             }
                         });
     }
 
-    /// For a new connection.
+    /// Returns the handler for a new connection.
     ChannelHandler handler(Channel channel, Duration handshake) {
         if (optional) {
             return new OptionalSslHandler(context.current());
@@ -85,7 +88,7 @@ final class ReloadingTls {
             }
             return builder.build();
         } catch (SSLException unusable) {
-            throw new IllegalStateException("no TLS in this JVM", unusable);
+            throw new IllegalStateException("this JVM does not support TLS", unusable);
         }
     }
 }

@@ -30,15 +30,17 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.health.HealthCheck;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Handles the requests of one connection, one at a time, before Micronaut sees them. It answers
 /// health checks on the event loop, because load balancers send little else. It enforces TLS and
@@ -146,7 +148,7 @@ final class RequestFilter extends ChannelDuplexHandler {
                     Problem.of(
                             400,
                             "malformed_request",
-                            "the path or a parameter has a broken escape"));
+                            "the path or a parameter contains an invalid escape sequence"));
             return;
         }
         boolean isRead = RoutedRequest.isRead(request.method());
@@ -158,7 +160,10 @@ final class RequestFilter extends ChannelDuplexHandler {
             respond(
                     context,
                     request,
-                    Problem.of(400, "tls_required", "all but health checks needs https here"));
+                    Problem.of(
+                            400,
+                            "tls_required",
+                            "this endpoint requires HTTPS; only health checks are available over plain HTTP"));
         } else if (!target.isRoutable()) {
             respond(context, request, Errors.notFound(target.path()));
         } else if (isRead) {
@@ -268,7 +273,7 @@ final class RequestFilter extends ChannelDuplexHandler {
                     Problem.of(
                             408,
                             "request_timeout",
-                            "the request has not come in whole within %d s"
+                            "the request was not received completely within %d s"
                                     .formatted(limit.toSeconds())));
         } else {
             close(context);
@@ -482,7 +487,7 @@ final class RequestFilter extends ChannelDuplexHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         // Clients routinely reset connections and fail TLS handshakes.
-        LOG.debug("closing a connection of the API: {}", cause.toString());
+        LOG.debug("closing a REST API connection: {}", cause.toString());
         close(context);
     }
 

@@ -2,6 +2,7 @@ package io.tamada.rest.openapi;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.HealthPath;
@@ -24,8 +25,9 @@ final class HealthOperations {
                     response(operation, "503", "The check has failed.").put("$ref", STATUS);
                 });
         for (String path : FeatureHealthChecks.PATHS) {
+            String pooler = path.endsWith("/read-only") ? "read-only" : "read-write";
             ObjectNode operation =
-                    add(paths, path, "Checks whether the pooler of this path accepts clients.");
+                    add(paths, path, "Checks whether the " + pooler + " pooler accepts clients.");
             response(operation, "200", "The check has passed.").put("$ref", POOL_STATUS);
             ArrayNode bodies =
                     response(
@@ -59,27 +61,32 @@ final class HealthOperations {
             case QUORUM -> "this member is a quorum standby";
             case READ_ONLY_QUORUM -> "this member is the primary or a quorum standby";
             case ASYNC -> "this member is an asynchronous standby";
-            case HEALTH -> "PostgreSQL is running";
+            case HEALTH -> "PostgreSQL is running and its storage has not failed";
             case LIVENESS -> "the HA loop is running";
-            case READINESS -> "this member is ready for clients";
+            case READINESS ->
+                    "this member is the leader, or a streaming standby whose lag is within the limit";
         };
     }
 
     private static void addParameters(ObjectNode operation, HealthCheck check) {
-        String lag = "The largest acceptable lag of a standby, such as 1048576 or 16MB.";
+        String lag = "The maximum lag of a standby, such as `1048576` or `16MB`.";
         switch (check) {
             case PRIMARY, LEADER, STANDBY_LEADER, HEALTH, LIVENESS -> {}
             case READINESS -> {
-                addParameter(operation, "lag", lag);
+                addParameter(
+                        operation,
+                        "lag",
+                        lag + " For `/readiness`, the default is `maximum_lag_on_failover`.");
                 addParameter(
                         operation,
                         "mode",
-                        "If it is `write`, the lag is measured at the received position.");
+                        "With `write`, the lag is measured at the received WAL position instead"
+                                + " of the replayed position.");
             }
             case REPLICA, READ_ONLY, SYNC, READ_ONLY_SYNC, QUORUM, READ_ONLY_QUORUM, ASYNC -> {
                 operation.put(
                         "description",
-                        "A parameter `tag_NAME=VALUE` also requires that the member has this tag.");
+                        "With a parameter `tag_NAME=VALUE`, the member must also have this tag value.");
                 addParameter(operation, "lag", lag);
                 addParameter(
                         operation,

@@ -3,21 +3,24 @@ package io.tamada.rest.peer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/// Reads the status document of a peer, ours or that of any Patroni.
+/// Reads the status document of another member, which may run Tamada or any version of Patroni.
 ///
-/// A document without a position is not usable: its member cannot be compared in a race
-/// (Patroni's rule too). Such is the answer of a member whose PostgreSQL does not run.
+/// A document without a WAL position is unusable, because its member cannot be compared in a leader
+/// race (as in Patroni). A member whose PostgreSQL is not running responds in this way.
 final class PeerDocument {
 
     /// The role of a member that has no instance.
@@ -34,12 +37,12 @@ final class PeerDocument {
         try {
             document = JSON.readTree(body);
         } catch (JsonProcessingException garbage) {
-            return new PeerReport.Unreachable(name, "its answer is not JSON");
+            return new PeerReport.Unreachable(name, "its response is not JSON");
         } catch (IOException impossible) {
-            return new PeerReport.Unreachable(name, "its answer cannot be read");
+            return new PeerReport.Unreachable(name, "its response cannot be read");
         }
         if (document == null || !document.isObject()) {
-            return new PeerReport.Unreachable(name, "its answer is not a JSON object");
+            return new PeerReport.Unreachable(name, "its response is not a JSON object");
         }
         JsonNode wal = document.has("wal") ? document.get("wal") : document.path("xlog");
         JsonNode replaysOwn = document.path("tamada").path("replays_own_wal");
@@ -56,7 +59,7 @@ final class PeerDocument {
         }
         if (position == null) {
             return new PeerReport.Unreachable(
-                    name, "it tells no WAL position; its state is " + state(document));
+                    name, "it reports no WAL position; its state is " + state(document));
         }
         String role = document.path("role").asText("");
         return new PeerReport.Answered(
@@ -71,14 +74,15 @@ final class PeerDocument {
                 replaysOwn.isObject());
     }
 
-    /// Shown to people only, and it comes from another machine: a short word or nothing.
+    /// The state comes from another machine and is only displayed, so only a short token is
+    /// accepted.
     private static String state(JsonNode document) {
         String state = document.path("state").asText("");
         return state.matches("[a-z ]{1,40}") ? state : "unknown";
     }
 
-    /// A primary tells its `location`; a standby reaches as far as the higher of what it received
-    /// and what it replayed.
+    /// A primary reports its `location`. The position of a standby is the higher of its received
+    /// and replayed positions.
     private static @Nullable Lsn position(JsonNode wal) {
         Lsn location = lsn(wal.path("location"));
         if (location != null) {

@@ -20,6 +20,7 @@ import io.tamada.rest.document.HistoryDocument;
 import io.tamada.rest.document.MembershipDocument;
 import io.tamada.rest.health.HealthVerdict;
 import io.tamada.rest.http.ReadApi;
+
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -39,7 +40,7 @@ final class ClusterController {
     @Get("/cluster")
     @ApiResponse(
             responseCode = "200",
-            description = "The topology.",
+            description = "The members and their states.",
             content = @Content(schema = @Schema(implementation = ClusterDocument.class)))
     HttpResponse<?> cluster() {
         MembershipStatus nodes = api.membership();
@@ -68,12 +69,12 @@ final class ClusterController {
     @Get("/config")
     @ApiResponse(
             responseCode = "200",
-            description = "The configuration as it is stored.",
+            description = "The configuration as it is stored in etcd.",
             content = @Content(schema = @Schema(ref = "DynamicConfiguration")))
     String config() {
         ClusterConfig config = withView(502, (_, view) -> view).config();
         if (config == null) {
-            throw unavailable(502, "there is no configuration in the store");
+            throw unavailable(502, "there is no configuration in etcd");
         }
         return config.json();
     }

@@ -12,12 +12,13 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.greeting.HandshakeApi;
 import io.tamada.rest.http.ReadResponse;
+
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
 /// Serves the discovery handshake. Only a node with managed etcd has this endpoint. The handshake
-/// authenticates its client by the cluster's secret.
+/// authenticates its client by the cluster secret.
 @Controller
 @Requires(beans = HandshakeApi.class)
 @RequiresAccess(AccessLevel.PUBLIC)
@@ -29,8 +30,8 @@ final class HandshakeController {
         this.handshakes = handshakes;
     }
 
-    /// Performs the discovery handshake between nodes with managed etcd. Its parameters are
-    // internal to Tamada.
+    /// Performs the discovery handshake between nodes with managed etcd. Its parameters
+    /// are internal to Tamada.
     @Get("/greeting")
     @ApiResponse(
             responseCode = "200",

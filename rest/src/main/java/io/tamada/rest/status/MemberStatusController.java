@@ -13,8 +13,10 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.document.StatusDocument;
 import io.tamada.rest.http.ReadApi;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
 
 /// Reports the state of this member.
 @Controller
@@ -33,7 +35,7 @@ final class MemberStatusController {
     @Get("/patroni")
     @ApiResponse(
             responseCode = "200",
-            description = "The status.",
+            description = "The status of this member.",
             content = @Content(schema = @Schema(implementation = StatusDocument.class)))
     HttpResponse<byte[]> status(@Header(HttpHeaders.USER_AGENT) @Nullable String client)
             throws InterruptedException {
@@ -54,7 +56,7 @@ final class MemberStatusController {
     @Get("/metrics")
     @ApiResponse(
             responseCode = "200",
-            description = "The Prometheus text format.",
+            description = "The metrics in the Prometheus text format.",
             content = @Content(mediaType = "text/plain", schema = @Schema(type = "string")))
     HttpResponse<byte[]> metrics() {
         return api.metrics().toResponse();

@@ -10,6 +10,12 @@ import io.tamada.core.member.MemberState;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.http.PeerTls;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -19,10 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpPeerProbeTest {
 
@@ -253,26 +255,26 @@ class HttpPeerProbeTest {
 
     @Test
     void whatIsNotAStatusIsNotUsable() throws IOException {
-        unreachable(AMPLE, "its answer is not HTTP", answers("SSH-2.0-OpenSSH_9.2\r\n"));
-        unreachable(AMPLE, "its answer is not HTTP", answers("hello there\r\n\r\n{}"));
-        unreachable(AMPLE, "its answer is not JSON", answers(HEAD + "<html>"));
-        unreachable(AMPLE, "its answer is not a JSON object", answers(HEAD + "[1]"));
-        unreachable(AMPLE, "its answer is not a JSON object", answers(HEAD));
+        unreachable(AMPLE, "its response is not HTTP", answers("SSH-2.0-OpenSSH_9.2\r\n"));
+        unreachable(AMPLE, "its response is not HTTP", answers("hello there\r\n\r\n{}"));
+        unreachable(AMPLE, "its response is not JSON", answers(HEAD + "<html>"));
+        unreachable(AMPLE, "its response is not a JSON object", answers(HEAD + "[1]"));
+        unreachable(AMPLE, "its response is not a JSON object", answers(HEAD));
         unreachable(
                 AMPLE,
                 "it answered with HTTP status 502",
                 answers("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
         unreachable(
                 AMPLE,
-                "its answer is not a JSON object",
+                "its response is not a JSON object",
                 answers("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"));
         unreachable(
                 AMPLE,
-                "it tells no WAL position; its state is starting",
+                "it reports no WAL position; its state is starting",
                 answers(HEAD + "{\"state\":\"starting\",\"role\":\"replica\"}"));
         unreachable(
                 AMPLE,
-                "it tells no WAL position; its state is unknown",
+                "it reports no WAL position; its state is unknown",
                 answers(HEAD + "{\"state\":\"<b>\",\"xlog\":{\"location\":\"0/5\"}}"));
     }
 
