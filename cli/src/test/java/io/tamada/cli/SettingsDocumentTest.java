@@ -8,9 +8,10 @@ import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
 
 /// Generates `docs/reference/settings.md` from the settings schema. The test is in this module
 /// because all features are on its class path. To update the page, run:
@@ -35,8 +35,8 @@ class SettingsDocumentTest {
             # Settings
 
             This page lists every setting of [a node's file](#a-nodes-file) and of
-            [the dynamic configuration](#the-dynamic-configuration). [Configuration](configuration.md) explains how to check
-            and change them.
+            [the dynamic configuration](#the-dynamic-configuration). [Configuration](../how-to/configure.md) explains how to check
+            and change them. [Environment variables](variables.md) lists the variables by name.
 
             A key is a path through nested mappings: `restapi.listen` is the key `listen` in the mapping `restapi`. An asterisk
             stands for a name that you choose, or for an item of a list.
@@ -80,17 +80,13 @@ class SettingsDocumentTest {
 
     @Test
     void theReferencePageIsUpToDate() throws IOException {
-        Path page = root().resolve("docs/reference/settings.md");
         String wanted =
                 INTRODUCTION
                         + NODE_FILE
                         + tables(NodeSchema.schema())
                         + DYNAMIC_CONFIGURATION
                         + tables(ClusterSettings.schema());
-        if (Boolean.getBoolean(WRITE)) {
-            Files.writeString(page, wanted);
-        }
-        assertThat(page).as("run this test with -D%s=true", WRITE).hasContent(wanted);
+        GeneratedPageCheck.verify("docs/reference/settings.md", wanted, WRITE);
     }
 
     @Test
@@ -103,13 +99,6 @@ class SettingsDocumentTest {
                                             .as(setting.key())
                                             .matches("[A-Z][^|]+\\."));
         }
-    }
-
-    /// Tests run in the directory of their module.
-    private static Path root() {
-        Path here = Path.of("").toAbsolutePath();
-        Path parent = here.getParent();
-        return here.endsWith("cli") && parent != null ? parent : here;
     }
 
     /// Returns one table for each top-level section, with its settings in alphabetical order.
@@ -163,7 +152,7 @@ class SettingsDocumentTest {
         return switch (type) {
             case SettingType.BooleanType _ -> "Boolean";
             case SettingType.TextType _, SettingType.NameType _ -> "text";
-            case SettingType.TextListType _ -> "list of texts";
+            case SettingType.TextListType _ -> "list of strings";
             case SettingType.DurationType(boolean zero) -> zero ? "duration" : "duration above 0";
             case SettingType.SizeType _ -> "size";
             case SettingType.IntegerType(int minimum, int maximum) ->
