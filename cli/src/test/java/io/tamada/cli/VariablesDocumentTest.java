@@ -172,7 +172,7 @@ class VariablesDocumentTest {
             | variable | description | default |
             |---|---|---|
             | `SYNCHRONOUS_MODE` | The [replication mode](../concepts/replication.md): `false`, `true`, `strict` or `quorum`. | `false` |
-            | `CLUSTER_TTL` | The `ttl` of the leader lock: the number of seconds after which a failed leader is replaced. | 5, or 20 with the default location API, whose nodes are spread over all continents |
+            | `CLUSTER_TTL` | The `ttl` of the leader lock: the number of seconds after which a failed leader is replaced. | 5; 20 with the default location API, whose nodes are spread over all continents |
             | `POOLING_ENABLED` | Runs [PgBouncer](../how-to/pooling.md) on ports 6432 and 6433. | `false` |
 
             ### etcd and membership

@@ -98,7 +98,7 @@ class NodeEnvironmentTest {
                 arguments("APP_NAME", "shop\u00A0", "'shop<U+00A0>'"),
                 arguments("RESTAPI_USERNAME", "me\r", "'me\\r'"),
                 arguments("POSTGRES_SUPERUSER_PASSWORD", "s3cret\r", "a line break"),
-                arguments("ETCD_HOSTS", "http://root:s3cret@a:2379", "text that may hold"),
+                arguments("ETCD_HOSTS", "http://root:s3cret@a:2379", "text that may contain"),
                 arguments("LISTEN_ADDRESS", "*,10.0.0.1", "'*'"));
     }
 
@@ -115,7 +115,10 @@ class NodeEnvironmentTest {
     @Test
     void whatTheManualCallsTheDefaultMayBeWritten() throws Exception {
         Map<String, String> written = new TreeMap<>(LEAST);
-        for (String line : Files.readAllLines(Path.of("../docs/how-to/containers.md"))) {
+        String page = Files.readString(Path.of("../docs/reference/variables.md"));
+        int start = page.indexOf("## Variables of `tamada node`");
+        String section = page.substring(start, page.indexOf("\n## ", start));
+        for (String line : section.lines().toList()) {
             String[] cells = line.split("\\s*\\|\\s*", -1);
             if (cells.length == 5 && cells[1].startsWith("`")) {
                 String[] names = cells[1].split(", ", -1);

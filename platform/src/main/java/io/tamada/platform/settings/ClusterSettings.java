@@ -23,7 +23,7 @@ public final class ClusterSettings {
                             Sets the lifetime of the leader lock. A leader that fails without
                             releasing the lock is replaced after this time at the latest. The value
                             is raised to 20 seconds while any member runs Patroni. See
-                            [Failover](../concepts/failover.md).
+                            [Timeouts](../concepts/failover.md#timeouts-and-the-rto).
                             """);
 
     public static final SettingDefinition<Duration> LOOP_WAIT =
@@ -156,7 +156,7 @@ public final class ClusterSettings {
                     .describedAs(
                             """
                             Lets the primary keep accepting writes while [etcd is
-                            unreachable](../how-to/recover-etcd.md), provided that all other members
+                            unreachable](../concepts/failover.md#failsafe-mode), provided that all other members
                             acknowledge it over the REST API.
                             """);
 
@@ -260,7 +260,8 @@ public final class ClusterSettings {
     public static final SettingDefinition<Boolean> USE_SLOTS =
             CATALOG.declare("postgresql.use_slots", SettingType.BOOLEAN)
                     .withDefault(DEFAULTS.postgres().useSlots())
-                    .describedAs("Enables the management of [replication slots](slots.md).");
+                    .describedAs(
+                            "Enables the management of [replication slots](../concepts/slots.md).");
 
     public static final SettingDefinition<Boolean> REMOVE_ON_REWIND_FAILURE =
             CATALOG.declare(

@@ -255,8 +255,8 @@ class HttpPeerProbeTest {
 
     @Test
     void whatIsNotAStatusIsNotUsable() throws IOException {
-        unreachable(AMPLE, "its response is not HTTP", answers("SSH-2.0-OpenSSH_9.2\r\n"));
-        unreachable(AMPLE, "its response is not HTTP", answers("hello there\r\n\r\n{}"));
+        unreachable(AMPLE, "its answer is not HTTP", answers("SSH-2.0-OpenSSH_9.2\r\n"));
+        unreachable(AMPLE, "its answer is not HTTP", answers("hello there\r\n\r\n{}"));
         unreachable(AMPLE, "its response is not JSON", answers(HEAD + "<html>"));
         unreachable(AMPLE, "its response is not a JSON object", answers(HEAD + "[1]"));
         unreachable(AMPLE, "its response is not a JSON object", answers(HEAD));
