@@ -37,9 +37,9 @@ final class Machines implements AfterEachCallback {
         String reported = machine.peek(line);
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         System.out.printf("tamada setup: %.1f s%n", took.toMillis() / 1e3);
-        assertThat(reported).as(machine::log).containsPattern("(leads|streams) after");
+        assertThat(reported).as(machine::log).contains("is ready after");
         assertThat(took).isLessThan(Duration.ofSeconds(60));
-        return reported.lines().toList().getLast();
+        return reported.lines().toList().getLast().strip();
     }
 
     /// Does something while one session writes; the first error would end it.

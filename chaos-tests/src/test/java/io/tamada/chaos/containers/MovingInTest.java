@@ -84,16 +84,16 @@ class MovingInTest {
         first.sql("CREATE TABLE kept AS SELECT 42 AS n");
 
         String setup = "tamada setup --from-patroni " + file;
-        assertThat(first.run(setup)).contains("This node leads, so it comes last");
+        assertThat(first.run(setup)).contains("This node is the leader, so migrate it last");
         for (BareMachine machine : all.reversed()) {
-            typeWhatFollows("Now, on this node:", machine, machine.run(setup));
+            typeWhatFollows("Run these commands on this node:", machine, machine.run(setup));
             machine.await(setup, "runs Tamada");
             machine.await("tamada list", Machines.TWO_STREAM);
         }
         assertThat(first.run(setup)).contains("Every node runs Tamada");
 
         for (BareMachine machine : all) {
-            typeWhatFollows("The way back", machine, machine.run(setup));
+            typeWhatFollows("To roll back to Patroni", machine, machine.run(setup));
             machine.await(setup, "Patroni [0-9.]+ +<- this node");
             machine.await("runuser -u postgres -- psql -Atc 'TABLE kept'", "^42");
             machine.await(list, "Leader +. running");
@@ -173,7 +173,7 @@ class MovingInTest {
                         machine.run("rm -f " + ownUnit);
                         assertThat(machine.install(deb))
                                 .as(machine::log)
-                                .contains("PostgreSQL has run on");
+                                .contains("PostgreSQL kept running");
                     }
                 });
         first.await("tamada list", Machines.TWO_STREAM);

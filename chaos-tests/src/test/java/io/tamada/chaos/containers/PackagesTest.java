@@ -117,7 +117,7 @@ class PackagesTest {
 
     private void upgrade(BareMachine machine) {
         String reported = machine.install(deb);
-        assertThat(reported).as(machine::log).contains("PostgreSQL has run on");
+        assertThat(reported).as(machine::log).contains("PostgreSQL kept running");
         System.out.println(reported.lines().toList().getLast());
     }
 
@@ -185,7 +185,8 @@ class PackagesTest {
         // The scripts run in that root, and need a shell there.
         machine.run("mkdir /own && cp --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') /own");
         String rpm = "rpm --root /own --nodeps ";
-        assertThat(machine.run(rpm + "--install /tamada.rpm")).contains("no service has been started");
+        assertThat(machine.run(rpm + "--install /tamada.rpm"))
+                .contains("no service has been started");
         assertThat(machine.run("rpm --root /own -q --queryformat %{LICENSE} tamada"))
                 .isEqualToIgnoringWhitespace("Apache-2.0");
         assertThat(machine.run("rpm --root /own -ql tamada"))

@@ -119,11 +119,11 @@ class ShippedTest {
                 BareMachine.start(
                         "tamadatest-demo", NodeContainer.IMAGE, script, "--entrypoint", "sh")) {
             machine.awaitLog("Ready after");
-            press(machine, "k", "it led");
-            machine.awaitLog("writing again after");
-            press(machine, "r", "is started again");
+            press(machine, "k", "it was the leader");
+            machine.awaitLog("writes resumed after");
+            press(machine, "r", "was restarted");
             press(machine, "+", "from 2 node(s) to 3");
-            press(machine, "-", "node3 has left");
+            press(machine, "-", "node3 was removed");
             press(machine, "q", "Everything is stopped and removed.");
             machine.awaitLog("ended with 0; left: \r?\n");
         }
