@@ -89,7 +89,7 @@ class AdoptionTest {
         }
 
         assertThat(copy.dataDirectory().resolve("standby.signal")).exists();
-        assertThat(agent.output()).contains("never promoted on adoption");
+        assertThat(agent.output()).contains("Such a standby is never promoted");
         assertThat(cluster.etcd().value(cluster.key("leader"))).isEmpty();
     }
 

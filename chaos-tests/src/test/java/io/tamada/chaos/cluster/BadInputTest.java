@@ -118,7 +118,8 @@ class BadInputTest {
                                 second.dataDirectory().toString(),
                                 first.dataDirectory().toString()));
 
-        assertRefused(second.start(), 1, "another agent runs on", "postgresql.data_dir");
+        assertRefused(
+                second.start(), 1, "another agent is already running on", "postgresql.data_dir");
 
         assertThat(Processes.postmaster(first.dataDirectory())).isEqualTo(postmaster);
     }
@@ -176,7 +177,7 @@ class BadInputTest {
         String etcdHost = cluster.etcd().hosts().getFirst();
 
         Launched agent = node.start();
-        awaitText(agent, "waiting for the store", etcdHost);
+        awaitText(agent, "waiting for the first response from etcd", etcdHost);
         // Several turns of the loop.
         Await.pause(Duration.ofSeconds(5));
         assertThat(agent.isAlive()).isTrue();

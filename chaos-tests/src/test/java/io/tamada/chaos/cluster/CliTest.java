@@ -88,7 +88,7 @@ class CliTest {
         TestNode standby = cluster.others(primary).getFirst();
         assertThatThrownBy(() -> cluster.tamada("failover", "--candidate", standby.name()))
                 .hasMessageContaining("ended with 1")
-                .hasMessageContaining("leads and is well");
+                .hasMessageContaining("is the leader and is healthy");
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(primary);
 
         assertThat(cluster.tamada("failover", "--candidate", standby.name(), "--force"))
@@ -135,7 +135,7 @@ class CliTest {
         String me = System.getProperty("user.name") + "@";
         assertThat(changes.get(0)).contains(me, "tamada edit-config", "maximum_lag_on_failover");
         assertThat(changes.get(1)).contains(me, "postgresql.parameters.work_mem: none -> \"8MB\"");
-        assertThat(changes.get(3)).contains("unknown", "past this tool", "7 -> 9");
+        assertThat(changes.get(3)).contains("unknown", "outside Tamada", "7 -> 9");
         assertThat(changes.get(4)).contains(me, "PATCH /config", "pause: none -> true");
         assertThat(changes.get(5)).contains("pause: true -> none");
         assertThat(cluster.patronictl("history")).doesNotContain("config");

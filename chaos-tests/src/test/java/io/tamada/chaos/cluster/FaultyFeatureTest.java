@@ -76,7 +76,7 @@ class FaultyFeatureTest {
                         prefix
                                 + "unknown-1: create failed with java.util.ServiceConfigurationError",
                         prefix + "stuck: create did not return",
-                        first.name() + " read-write pooler: takes clients");
+                        first.name() + " read-write pooler: accepts clients");
         assertThat(first.rest("/v1/features/pooler").body())
                 .contains("\"state\":\"running\"", "\"read_write\":{");
         assertThat(first.agent().output()).containsOnlyOnce("feature throwing: observe failed");

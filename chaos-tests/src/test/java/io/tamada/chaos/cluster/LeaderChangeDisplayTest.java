@@ -22,6 +22,9 @@ class LeaderChangeDisplayTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
+    private static final String NO_LEADER_OR_CANDIDATE =
+            ".*(has no leader|no failover candidate|no automatic failover).*";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /// The commands have to start and finish before the lease of the dead leader expires.
@@ -52,7 +55,8 @@ class LeaderChangeDisplayTest {
                                 && overview.path("leader").asText().equals(second.name()));
         assertThat(sentences)
                 .anyMatch(text -> text.startsWith("Switchover in progress"))
-                .noneMatch(text -> text.matches(".*(Failover|[Nn]obody|Unhealthy).*"));
+                .noneMatch(text -> text.matches(".*(Failover(?! candidates)|Unhealthy).*"))
+                .noneMatch(text -> text.matches(NO_LEADER_OR_CANDIDATE));
 
         Launched follower =
                 shell(
@@ -82,13 +86,23 @@ class LeaderChangeDisplayTest {
                         .map(TestNode::name)
                         .sorted()
                         .collect(Collectors.joining(" or ", "", " takes over"));
-        assertThat(sentences).noneMatch(text -> text.matches(".*(Switchover|[Nn]obody).*"));
+        assertThat(sentences)
+                .noneMatch(text -> text.contains("Switchover"))
+                .noneMatch(text -> text.matches(NO_LEADER_OR_CANDIDATE));
         assertThat(String.join("\n", sentences)).contains("Failover in progress", takeover);
         for (Launched command : List.of(follower, watch, list, doctor)) {
             int _ = command.exitWithin(TIMEOUT);
             assertThat(command.output()).contains("in progress", takeover);
         }
-        assertThat(doctor.output()).doesNotContain("does not stream", "nobody");
+        assertThat(doctor.output())
+                .doesNotContain(
+                        "is not streaming",
+                        "has no leader",
+                        "reports no member as the leader",
+                        "no standby is known to be eligible",
+                        "no leader can be elected",
+                        "only one endpoint is configured",
+                        "inactive, retains");
 
         cluster.etcd().kill((cluster.etcd().leader() + 1) % 3);
         awaitOverview(

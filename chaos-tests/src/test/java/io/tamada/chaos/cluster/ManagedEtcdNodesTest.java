@@ -53,7 +53,8 @@ class ManagedEtcdNodesTest {
         nodes.agent(1).kill();
         Launched second = nodes.start(1);
         nodes.awaitHealthy(3, FOLLOWED);
-        assertThat(second.output()).contains("etcd runs already", "HAProxy runs already");
+        assertThat(second.output())
+                .contains("etcd is already running", "HAProxy is already running");
         nodes.killProxy();
         write("again");
 

@@ -29,7 +29,7 @@ class MemberRemovalTest {
 
         lost.killHard();
         assertThat(cluster.tamada("leave", lost.name())).contains("has been removed");
-        assertThat(cluster.tamada("list")).doesNotContain(lost.name(), "Gone");
+        assertThat(cluster.tamada("list")).doesNotContain(lost.name(), "Missing member");
         for (TestNode node : cluster.others(lost)) {
             String slots = "SELECT count(*) FROM pg_replication_slots";
             Await.until(

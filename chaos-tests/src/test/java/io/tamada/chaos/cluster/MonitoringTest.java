@@ -166,9 +166,9 @@ class MonitoringTest {
         assertThat(cluster.tamada("report", "--failover"))
                 .contains(
                         summary,
-                        "ran out; its machine answers, and no agent runs there",
+                        "expired; its node is reachable, but the agent is not running",
                         "| promote |",
-                        old.name() + " is back");
+                        old.name() + " is healthy again");
         checkArchive(cluster);
     }
 

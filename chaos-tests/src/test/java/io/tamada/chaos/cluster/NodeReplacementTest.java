@@ -48,7 +48,7 @@ class NodeReplacementTest {
         nodes.add(4, "--join=" + TestMachines.host(1));
         nodes.await(4, IN_RECOVERY, "t");
         assertThat(nodes.tamada(1, "doctor").output()).contains("tamada leave db2");
-        assertThat(nodes.succeed(4, "leave", "db2")).contains("3 members vote");
+        assertThat(nodes.succeed(4, "leave", "db2")).contains("etcd has 3 voting members");
         nodes.await(1, SLOTS, "db3,db4");
         assertThat(nodes.succeed(3, "list")).doesNotContain("db2");
 

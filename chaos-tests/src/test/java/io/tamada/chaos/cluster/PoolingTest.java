@@ -244,7 +244,7 @@ class PoolingTest {
     @Test
     void everyDrillReportsAndLeavesNothingBehind() {
         assertThatThrownBy(() -> drill(cluster.others(whole()).getFirst(), "server"))
-                .hasMessageContaining("has to run on the machine of");
+                .hasMessageContaining("must run on the node of");
         for (String what : List.of("switchover", "restart", "server", "node")) {
             String report = drill(whole(), what);
             System.out.println(report);

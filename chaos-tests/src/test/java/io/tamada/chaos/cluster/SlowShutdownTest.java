@@ -102,7 +102,7 @@ class SlowShutdownTest {
 
         assertThat(primary.agent().output())
                 .containsPattern("Terminating WAL sender \\d+ .*blocked_reader")
-                .doesNotContain("the shutdown checkpoint has not begun");
+                .doesNotContain("the shutdown checkpoint has not started");
         releaseTheArchiveAndAwait(segment);
     }
 

@@ -25,7 +25,7 @@ class WhyTest {
         TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode dead = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         assertThat(cluster.tamada("events", dead.name(), "-f", "tsv"))
-                .contains("\tagent\t", "\tL610\tleading")
+                .contains("\tagent\t", "\tL610\tthis member is the leader")
                 .containsPattern("\toperation\t\t(initdb|clone) succeeded");
 
         dead.killHard();
@@ -34,7 +34,7 @@ class WhyTest {
         assertThat(cluster.tamada("events", leader.name(), "-f", "tsv"))
                 .contains(
                         "\t" + leader.name() + "\tleader\t",
-                        leader.name() + " leads",
+                        leader.name() + " is the leader",
                         "\toperation\t\tpromote succeeded");
         assertThat(
                         cluster.tamada(
@@ -44,7 +44,7 @@ class WhyTest {
                                 "--file",
                                 "-f",
                                 "tsv"))
-                .contains("\t" + dead.name() + "\tdecision\tL610\tleading");
+                .contains("\t" + dead.name() + "\tdecision\tL610\tthis member is the leader");
         assertThat(leader.rest("/events?limit=1").body()).startsWith("[{\"seq\":");
 
         String term =
@@ -60,15 +60,15 @@ class WhyTest {
         assertThat(term).contains("\"leader\":\"" + dead.name() + "\"");
         assertThat(cluster.tamada("why", "-c", leader.configFile().toString()))
                 .contains(
-                        leader.name() + " leads " + cluster.scope() + " since 20",
-                        "It took the lead by E710: no leader and nothing speaks against us",
-                        "Its present decision is L610: leading, since 20",
-                        "Before, " + dead.name() + " led from 20",
-                        "It left no reason why that ended",
+                        leader.name() + " is the leader of " + cluster.scope() + " (since 20",
+                        "It acquired the leader lock by rule E710: no leader, and this member is eligible",
+                        "Its current decision is L610: this member is the leader, since 20",
+                        "The previous leader was " + dead.name() + " (from 20",
+                        "It did not record why its term ended",
                         "  " + dead.name() + ": it ",
-                        ": nothing speaks against it\n");
+                        ": eligible\n");
         assertThat(cluster.tamada("events", dead.name(), "-f", "tsv"))
-                .contains("\t" + dead.name() + "\tetcd\t", "began to lead: ");
+                .contains("\t" + dead.name() + "\tetcd\t", "became the leader: ");
         assertThat(cluster.patronictl("list")).contains(leader.name()).doesNotContain("leaders");
         dead.start();
         cluster.awaitOnePrimaryAndStreaming(3, BACK);
@@ -88,10 +88,14 @@ class WhyTest {
                 () -> cluster.etcd().value(cluster.key("tamada/leaders")).contains("\"ended\""),
                 () -> cluster.etcd().value(cluster.key("tamada/leaders")));
         assertThat(cluster.tamada("why"))
-                .contains(next.name() + " leads ", "Before, " + former.name() + " led from 20")
-                .containsPattern("That ended at 20.* by [A-Z][0-9]+: ");
+                .contains(
+                        next.name() + " is the leader of ",
+                        "The previous leader was " + former.name() + " (from 20")
+                .containsPattern("Its term ended at 20.* by rule [A-Z][0-9]+: ");
         assertThat(cluster.tamada("why", former.name()))
-                .contains(former.name() + " does not lead", "It led from 20");
+                .contains(
+                        former.name() + " is not the leader",
+                        "Its last term as the leader began at 20");
         assertThat(next.rest("/why").json().path("leads").asBoolean()).isTrue();
     }
 
@@ -107,10 +111,10 @@ class WhyTest {
                 .contains(
                         "OK    configuration: valid",
                         "OK    etcd 127.0.0.1:",
-                        "OK    leader: " + primary.name() + ", all who answer agree",
-                        "OK    " + standby.name() + ": streams",
-                        "(superuser): may do what it is for",
-                        "(replication): may do what it is for")
+                        "OK    leader: " + primary.name() + ", and all reachable members agree",
+                        "OK    " + standby.name() + ": is streaming",
+                        "(superuser): has the required privileges",
+                        "(replication): has the required privileges")
                 .doesNotContain("FAIL");
 
         String gone = "127.0.0.1:1";
@@ -124,7 +128,7 @@ class WhyTest {
         assertThatThrownBy(() -> cluster.tamada("doctor", "-c", file.toString()))
                 .hasMessageContaining("ended with 1")
                 .hasMessageContaining("FAIL  etcd " + gone + ": does not answer")
-                .hasMessageContaining("FAIL  " + standby.name() + ": its API does not answer")
+                .hasMessageContaining("FAIL  " + standby.name() + ": its REST API does not answer")
                 .hasMessageNotContaining("configuration");
         standby.start();
         cluster.awaitOnePrimaryAndStreaming(3, BACK);

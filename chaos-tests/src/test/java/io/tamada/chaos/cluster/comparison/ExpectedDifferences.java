@@ -172,9 +172,9 @@ final class ExpectedDifferences {
                         malformed,
                         "type text/html;charset=utf-8 -> text/html",
                         "- an error page",
-                        "\\+ a JSON object is expected",
-                        "\\+ the body is no JSON object",
-                        "\\+ the body has no settings in it")
+                        "\\+ the body must be a JSON object",
+                        "\\+ the body is not a JSON object",
+                        "\\+ the body contains no settings")
                 .expect(
                         ".* POST /(switchover|failover) \\{}",
                         "\\+ (Switchover|Failover) could be performed only .*")
@@ -222,7 +222,7 @@ final class ExpectedDifferences {
                 .expect(
                         "restarting: restart .*--(pg-version (9\\.5\\.1|nonsense)|scheduled 2001).*",
                         "status 0 -> 1",
-                        "\\+ Error: restart has failed on some members")
+                        "\\+ Error: restart failed on some members")
                 .expect(
                         "(pausing|leading): (switchover|failover) .*",
                         "status 0 -> 1",
@@ -231,7 +231,7 @@ final class ExpectedDifferences {
         row("More detailed messages", Against.ANY, With.TAMADA)
                 .expect(
                         "restarting: restart compared node2 --force --pending",
-                        "\\+ No member waits for a restart")
+                        "\\+ No member has a pending restart")
                 .expect(
                         "restarting: restart compared node2 --force --pg-version nonsense",
                         "- Error: Invalid PostgreSQL version: nonsense",
@@ -264,7 +264,7 @@ final class ExpectedDifferences {
                         "configuration: edit-config --apply nosuch.yml --force",
                         "status 1 -> 2",
                         "- .*",
-                        "\\+ Error: nosuch.yml: found nothing that can be read, .*");
+                        "\\+ Error: nosuch.yml: found no readable file, .*");
         row("Patroni version", Against.BELOW_4, With.TAMADA)
                 .expect(
                         "restarting: restart compared node2 --force --pending",
