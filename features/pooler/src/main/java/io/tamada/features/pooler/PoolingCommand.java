@@ -1,5 +1,7 @@
 package io.tamada.features.pooler;
 
+import io.tamada.command.CommandGroup;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
@@ -27,6 +29,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /// Turns the poolers on or off, changes their sizes, and shows them.
+@HelpGroup(CommandGroup.CONFIGURE)
 @Command(
         name = "pooling",
         description = {

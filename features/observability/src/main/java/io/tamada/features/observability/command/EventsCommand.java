@@ -1,5 +1,7 @@
 package io.tamada.features.observability.command;
 
+import io.tamada.command.CommandGroup;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Implements `tamada events`, which shows what the members have decided, done and observed.
+@HelpGroup(CommandGroup.DIAGNOSE)
 @Command(
         name = "events",
         description = {

@@ -1,5 +1,7 @@
 package io.tamada.features.observability.command;
 
+import io.tamada.command.CommandGroup;
+import io.tamada.command.HelpGroup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -21,6 +23,7 @@ import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 
 /// Implements `tamada watch`, which shows the dashboard's overview in a terminal.
+@HelpGroup(CommandGroup.INSPECT)
 @Command(
         name = "watch",
         description = {

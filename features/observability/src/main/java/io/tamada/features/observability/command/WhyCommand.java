@@ -1,5 +1,7 @@
 package io.tamada.features.observability.command;
 
+import io.tamada.command.CommandGroup;
+import io.tamada.command.HelpGroup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Parameters;
 
 /// Implements `tamada why`, which explains why a member is the leader, why the leader last changed,
 /// and why no member can be promoted.
+@HelpGroup(CommandGroup.DIAGNOSE)
 @Command(
         name = "why",
         description = {

@@ -1,5 +1,7 @@
 package io.tamada.features.operations.command;
 
+import io.tamada.command.CommandGroup;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -26,6 +28,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /// `tamada operation` and its subcommands.
+@HelpGroup(CommandGroup.MAINTAIN)
 @Command(
         name = "operation",
         description = {
