@@ -131,11 +131,11 @@ class MembersAloneTest {
                 .startsWith("etcd does not answer: ")
                 .contains(
                         "The following information comes from the reachable members",
-                        "a leads demo since 2026-03-01T11:00:01Z, on timeline 2.",
+                        "a is the leader of demo (since 2026-03-01T11:00:01Z, on timeline 2).",
                         "S120: the store does not answer, since 2026-03-01T12:00:00.123Z",
-                        "etcd does not answer it: refused",
-                        "Before, old led from 2026-03-01T10:00:00Z",
-                        "b: it does not answer (")
+                        "It cannot reach etcd: refused",
+                        "The previous leader was old (from 2026-03-01T10:00:00Z",
+                        "b: it is not responding (")
                 .doesNotContain("  old: ", "recover-etcd");
     }
 
@@ -144,7 +144,7 @@ class MembersAloneTest {
         assertThat(run("events")).isZero();
         assertThat(out.toString()).contains("S120");
         assertThat(errors.toString())
-                .contains("etcd does not answer", "b does not answer", "events --file");
+                .contains("etcd does not answer", "b is not responding", "events --file");
     }
 
     @ParameterizedTest
