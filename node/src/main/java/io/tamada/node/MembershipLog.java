@@ -5,6 +5,7 @@ import io.tamada.core.port.MembershipJournal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Logs every membership decision that differs from the previous one, and every requested
 /// membership change together with its evidence.
@@ -18,7 +19,7 @@ final class MembershipLog implements MembershipJournal {
     public void decided(MembershipStep step) {
         String text = step.toString();
         if (!text.equals(last)) {
-            LOG.info("{}", text);
+            LOG.atLevel(level(step)).log("{}", text);
             last = text;
         }
     }
@@ -27,10 +28,17 @@ final class MembershipLog implements MembershipJournal {
     public void acted(MembershipStep step, String result) {
         // The same step is reported as decided afterwards, and is not logged twice.
         last = step.toString();
-        LOG.info(
-                "{}: {}{}",
-                step,
-                result,
-                step.evidence().isEmpty() ? "" : "; because " + String.join("; ", step.evidence()));
+        LOG.atLevel(level(step))
+                .log(
+                        "{}: {}{}",
+                        step,
+                        result,
+                        step.evidence().isEmpty()
+                                ? ""
+                                : "; because " + String.join("; ", step.evidence()));
+    }
+
+    private static Level level(MembershipStep step) {
+        return step.rule().isWarning() ? Level.WARN : Level.INFO;
     }
 }

@@ -66,9 +66,8 @@ final class RuleCatalog {
             add(rule.code(), rule.name(), rule.message(), logLevel(Severity.of(rule)));
         }
         for (MembershipRule rule : MembershipRule.values()) {
-            // The membership log has only one level.
-            String level = rule.isWarning() ? "info, but needs attention" : "info";
-            add(rule.code(), rule.name(), rule.message(), level);
+            Severity severity = rule.isWarning() ? Severity.WARNING : Severity.INFO;
+            add(rule.code(), rule.name(), rule.message(), logLevel(severity));
         }
     }
 

@@ -44,7 +44,6 @@ class RulesDocumentTest {
             | warning | The decision is logged as a warning at once. |
             | warning after 10 seconds | The decision is normal for a moment and is logged as information. It is logged again as a warning if it persists. |
             | info | The decision is logged as information. |
-            | info, but needs attention | All `D` codes are logged as information, but this one indicates a problem or a lost node. |
             """;
 
     @Test
