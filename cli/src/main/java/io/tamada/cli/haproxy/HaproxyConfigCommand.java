@@ -67,8 +67,8 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
 
     @Option(
             names = "--member",
-            paramLabel = MemberOption.SHAPE,
-            converter = MemberOption.class,
+            paramLabel = ProxyMemberOption.SHAPE,
+            converter = ProxyMemberOption.class,
             description =
                     "Member to route to, with its PostgreSQL port and its REST API port."
                             + " Repeat the option for each member. Either --member or --from is"

@@ -8,7 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 import java.util.regex.Pattern;
 
 /// Parses `name=host:port,restport`. An IPv6 host must be in brackets.
-final class MemberOption implements ITypeConverter<ProxyMember> {
+final class ProxyMemberOption implements ITypeConverter<ProxyMember> {
 
     static final String SHAPE = "NAME=HOST:PORT,RESTPORT";
 
