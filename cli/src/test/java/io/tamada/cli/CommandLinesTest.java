@@ -178,7 +178,7 @@ class CommandLinesTest {
         assertThat(ran.err().lines())
                 .singleElement()
                 .asString()
-                .startsWith("Error: etcd does not answer: 127.0.0.1:1");
+                .startsWith("Error: etcd is unreachable: 127.0.0.1:1");
     }
 
     @Test

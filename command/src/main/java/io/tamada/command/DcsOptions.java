@@ -214,7 +214,7 @@ public final class DcsOptions {
                     case ControlStore.ClusterReadResult.Seen seen ->
                             clusters.add(new Cluster(scope, seen));
                     case ControlStore.ClusterReadResult.Unreachable(String reason) ->
-                            throw CommandException.ofStore("etcd does not answer: " + reason);
+                            throw CommandException.ofStore("etcd is unreachable: " + reason);
                 }
             }
             return clusters;

@@ -18,7 +18,7 @@ public final class LeaderHistory {
             throws DcsOptions.CommandException {
         return DcsOptions.query(
                         settings, scope, store -> Optional.ofNullable(store.leaderTerms(TIMEOUT)))
-                .orElseThrow(() -> DcsOptions.CommandException.ofStore("etcd does not answer"))
+                .orElseThrow(() -> DcsOptions.CommandException.ofStore("etcd is unreachable"))
                 .all()
                 .stream()
                 .map(TermCauses::withoutUnrelated)

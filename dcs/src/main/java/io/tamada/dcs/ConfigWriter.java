@@ -85,7 +85,7 @@ final class ConfigWriter {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredKeys seen = read(left(end));
             if (seen == null) {
-                return new WriteResult.Unknown("etcd does not answer");
+                return new WriteResult.Unknown("etcd is unreachable");
             }
             if (seenRevision != null && seen.configRevision() != seenRevision) {
                 return changed();
@@ -115,7 +115,7 @@ final class ConfigWriter {
         long end = nanoTime.getAsLong() + timeout.toNanos();
         StoredKeys seen = read(timeout);
         if (seen == null) {
-            return new WriteResult.Unknown("etcd does not answer");
+            return new WriteResult.Unknown("etcd is unreachable");
         }
         String json = ClusterConfigCodec.withoutPause(seen.before(), note);
         ClusterConfig before = ClusterConfigCodec.decode(Bytes.utf8(seen.before()), _ -> {});

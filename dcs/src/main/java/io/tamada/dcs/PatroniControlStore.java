@@ -125,7 +125,7 @@ public final class PatroniControlStore implements ControlStore {
                     case KvResult.Unknown<RangeResult> _ -> null;
                 };
         if (all == null) {
-            return new WriteResult.Unknown("etcd does not answer");
+            return new WriteResult.Unknown("etcd is unreachable");
         }
         // An etcd user who may not access the keys outside the prefix has never written them.
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);

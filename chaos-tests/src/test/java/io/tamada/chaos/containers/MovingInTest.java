@@ -37,7 +37,7 @@ class MovingInTest {
         first.run(
                 "echo work_mem = 7MB | tee -a /etc/postgresql/*/main/postgresql.conf && systemctl reload postgresql");
         String psql = "psql 'host=localhost user=postgres password=as-before'";
-        assertThat(first.peek("tamada setup --etcd localhost:1")).contains("etcd does not answer");
+        assertThat(first.peek("tamada setup --etcd localhost:1")).contains("etcd is unreachable");
         assertThat(first.run("ls -A /etc/tamada")).isEmpty();
         List<String> join = new ArrayList<>();
         Machines.underWriter(first, psql, () -> join.add(Machines.setUp(first, "tamada setup")));

@@ -95,19 +95,19 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private String bind = "*";
 
     @Option(
-            names = "--write-port",
+            names = "--write-port", paramLabel = "PORT",
             defaultValue = "5432",
             description = "Port that routes to the primary. Default: ${DEFAULT-VALUE}.")
     private int writePort;
 
     @Option(
-            names = "--read-port",
+            names = "--read-port", paramLabel = "PORT",
             defaultValue = "5433",
             description = "Port that routes to the standbys. Default: ${DEFAULT-VALUE}.")
     private int readPort;
 
     @Option(
-            names = "--statistics-port",
+            names = "--statistics-port", paramLabel = "PORT",
             defaultValue = "8404",
             description = "Port of HAProxy's statistics page. Default: ${DEFAULT-VALUE}.")
     private int statisticsPort;
@@ -137,7 +137,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     }
 
     @Option(
-            names = "--balance",
+            names = "--balance", paramLabel = "ALGORITHM",
             defaultValue = "source",
             description =
                     "How connections are distributed over the standbys and the poolers:"
@@ -147,7 +147,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private Balance balance = Balance.source;
 
     @Option(
-            names = "--slots",
+            names = "--slots", paramLabel = "N",
             defaultValue = "8",
             description =
                     "Number of server slots in each backend. Free slots allow members to be"
@@ -202,7 +202,7 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private @Nullable String reloadCommand;
 
     @Option(
-            names = "--check-method",
+            names = "--check-method", paramLabel = "METHOD",
             defaultValue = "OPTIONS",
             description =
                     "HTTP method of the health checks: ${COMPLETION-CANDIDATES}. Default:"

@@ -92,7 +92,7 @@ public final class ShowConfigCommand extends DcsCommand {
                                 name,
                                 control -> Optional.ofNullable(control.configHistory(TIMEOUT)))
                         .orElseThrow(
-                                () -> new DcsOptions.CommandException(1, "etcd does not answer"));
+                                () -> new DcsOptions.CommandException(1, "etcd is unreachable"));
         OutputFormat form = format == null ? OutputFormat.PRETTY : format;
         List<List<Object>> rows = new ArrayList<>();
         for (ConfigChange change : known.changes()) {

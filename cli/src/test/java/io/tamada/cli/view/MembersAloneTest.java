@@ -48,7 +48,7 @@ class MembersAloneTest {
 
     private static final String CLUSTER =
             """
-            {"membership": {"rule": {"code": "D030", "sentence": "etcd does not answer"}, "nodes": [
+            {"membership": {"rule": {"code": "D030", "sentence": "etcd is unreachable"}, "nodes": [
               {"name": "a", "host": "h1", "etcd": "learner", "cannot_reach": 1},
               {"name": "b", "host": "h2", "etcd": "voter", "cannot_reach": 0}]}}""";
 
@@ -128,7 +128,7 @@ class MembersAloneTest {
     void whyIsAnsweredByTheMembersThatAnAgentHasRecorded() throws Exception {
         assertThat(run("why")).isZero();
         assertThat(out.toString())
-                .startsWith("etcd does not answer: ")
+                .startsWith("etcd is unreachable: ")
                 .contains(
                         "The following information comes from the reachable members",
                         "a is the leader of demo (since 2026-03-01T11:00:01Z, on timeline 2).",
@@ -144,7 +144,7 @@ class MembersAloneTest {
         assertThat(run("events")).isZero();
         assertThat(out.toString()).contains("S120");
         assertThat(errors.toString())
-                .contains("etcd does not answer", "b is not responding", "events --file");
+                .contains("etcd is unreachable", "b is not responding", "events --file");
     }
 
     @ParameterizedTest

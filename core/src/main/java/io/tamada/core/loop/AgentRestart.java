@@ -31,7 +31,7 @@ public final class AgentRestart {
     public static @Nullable String whyNot(
             Snapshot last, WriteDeadline.@Nullable Term term, Monotonic now) {
         if (last.storeFailure() != null) {
-            return "etcd does not answer";
+            return "etcd is unreachable";
         }
         if (last.postgres().task() instanceof ServerTask.Running) {
             return "an operation on the server is in progress";

@@ -171,7 +171,7 @@ public final class EtcdBootstrapPlanner {
         if (!inCluster.isEmpty()) {
             return planOf(
                     MembershipRule.AWAITS_PLACE,
-                    "etcd does not answer yet; " + inCluster + " are in a cluster",
+                    "etcd is not reachable yet; " + inCluster + " are in a cluster",
                     new BootstrapAction.Wait());
         }
         if (facts.trace() != ClusterTrace.NONE) {
