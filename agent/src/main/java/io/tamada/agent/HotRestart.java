@@ -9,15 +9,13 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.health.HealthFacts;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Implements both sides of a hot restart, in which the agent restarts while the server keeps
 /// running: how the old agent exits on SIGUSR1, and when the new agent starts its REST API.

@@ -2,7 +2,6 @@ package io.tamada.agent;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.agent.run.LogJournal;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -23,11 +22,9 @@ import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.rest.peer.HttpFailsafePeers;
 import io.tamada.rest.peer.HttpPeerProbe;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Assembles the HA loop from the ports through which it observes and acts.
 record LoopParts(

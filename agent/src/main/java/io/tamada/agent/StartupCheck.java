@@ -5,13 +5,11 @@ import io.tamada.agent.run.PostgresBinDirectory;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.rest.peer.AddressProbe;
-
+import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.nio.file.Path;
-import java.time.Duration;
 
 /// The checks that an agent runs before it starts any component.
 final class StartupCheck {

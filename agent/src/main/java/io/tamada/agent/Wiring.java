@@ -49,16 +49,14 @@ import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.peer.HttpPeerProbe;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Assembles the agent and runs it until it is asked to stop. The methods appear in the order in
 /// which the components start:

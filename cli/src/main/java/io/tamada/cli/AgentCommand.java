@@ -11,17 +11,14 @@ import io.tamada.node.DepartureFiles;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.os.Privileges;
 import io.tamada.platform.runtime.UncaughtFailure;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /// Runs one agent in the foreground.
 @Command(

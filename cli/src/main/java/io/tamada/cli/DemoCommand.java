@@ -34,7 +34,8 @@ final class DemoCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Option(
-            names = "--nodes", paramLabel = "N",
+            names = "--nodes",
+            paramLabel = "N",
             defaultValue = "3",
             description = "Number of nodes, from 1 to 7. Default: ${DEFAULT-VALUE}.")
     private int nodes;

@@ -1,12 +1,11 @@
 package io.tamada.cli;
 
-import picocli.AutoComplete;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
-
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /// Prints the script with which a shell completes commands and options.
 @Command(

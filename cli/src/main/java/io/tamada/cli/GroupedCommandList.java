@@ -1,14 +1,12 @@
 package io.tamada.cli;
 
 import io.tamada.command.CommandGroup;
-
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
 import picocli.CommandLine.IHelpSectionRenderer;
-
-import java.util.List;
-import java.util.Map;
 
 /// Renders the list of commands in `tamada --help`, with a heading for each group.
 final class GroupedCommandList implements IHelpSectionRenderer {

@@ -2,7 +2,6 @@ package io.tamada.cli;
 
 import io.tamada.agent.Wiring;
 import io.tamada.node.NodeProcess;
-
 import java.nio.file.Path;
 
 /// The entry point.

@@ -2,15 +2,13 @@ package io.tamada.cli;
 
 import io.tamada.cli.node.LeaveCommand;
 import io.tamada.command.MemberOption;
-
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /// Gives `--member` to the commands whose only argument names members, such as `tamada why db2`.
 /// The option is another way to write that argument, so that all commands name a member alike.

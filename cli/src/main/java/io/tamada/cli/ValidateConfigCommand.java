@@ -2,14 +2,11 @@ package io.tamada.cli;
 
 import io.tamada.command.ExitCodes;
 import io.tamada.config.SettingsResult;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
-
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /// Reads a configuration as the agent would, including the environment, and reports its errors.
 @Command(

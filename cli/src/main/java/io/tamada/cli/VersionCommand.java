@@ -2,7 +2,6 @@ package io.tamada.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -11,14 +10,12 @@ import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
-
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /// Prints the versions of Tamada and of its Java runtime, and those of running members.
 @Command(

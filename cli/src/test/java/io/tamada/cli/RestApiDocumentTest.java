@@ -3,12 +3,9 @@ package io.tamada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.rest.openapi.OpenApiDocument;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 
 /// Generates `docs/reference/rest-api.md` from the OpenAPI document. The test is in this module
 /// because all features are on its class path. To update the page, run:

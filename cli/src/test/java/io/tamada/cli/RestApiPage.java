@@ -6,11 +6,9 @@ import static io.tamada.cli.SchemaMarkdown.sentence;
 import static io.tamada.cli.SchemaMarkdown.type;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.HealthPath;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -8,9 +8,6 @@ import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 /// Generates `docs/reference/settings.md` from the settings schema. The test is in this module
 /// because all features are on its class path. To update the page, run:

@@ -7,9 +7,6 @@ import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.platform.settings.ValueShape;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /// Generates `docs/reference/variables.md`. The variables that override settings come from the
 /// settings schema. The others are described here, and their names are compared with the sources.

@@ -4,9 +4,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.slot.SlotName;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds former members that are missing. The key of a stopped agent disappears, so the member keys
 /// alone do not show them. Members that have left the cluster on purpose are excluded.

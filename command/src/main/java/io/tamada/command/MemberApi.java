@@ -1,7 +1,6 @@
 package io.tamada.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -16,9 +15,6 @@ import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.control.JsonBody;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -27,10 +23,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the REST API of the members.
 public final class MemberApi {

@@ -1,12 +1,10 @@
 package io.tamada.command;
 
 import io.tamada.core.cluster.ClusterView;
-
-import picocli.CommandLine.Option;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import picocli.CommandLine.Option;
 
 /// The `--member` option of the commands whose first argument is the cluster. It selects members
 /// without the name of the cluster, which a member's name as an argument would have to follow.

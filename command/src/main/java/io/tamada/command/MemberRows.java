@@ -1,7 +1,6 @@
 package io.tamada.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -10,9 +9,6 @@ import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.control.JsonBody;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Formats the members of one cluster as a table with patronictl's columns and terms.
 public final class MemberRows {

@@ -1,7 +1,6 @@
 package io.tamada.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
@@ -14,13 +13,11 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Describes a cluster while etcd is unavailable. The only sources are then the member list that an
 /// agent has recorded next to its data directory and the responses of those members.

@@ -4,7 +4,6 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
-
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates a member that runs Patroni. Patroni does not report whether it is eligible to become

@@ -1,12 +1,9 @@
 package io.tamada.command;
 
 import io.tamada.platform.os.StandardOutput;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Option;
-
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /// The options of a command that repeats its output periodically.
 public final class WatchOptions {

@@ -2,7 +2,6 @@ package io.tamada.command;
 
 import static io.tamada.command.ClusterViews.member;
 import static io.tamada.command.ClusterViews.view;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
@@ -16,12 +15,10 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.dcs.codec.MemberCodec;
 import io.tamada.dcs.kv.Bytes;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 class MemberRowsTest {
 

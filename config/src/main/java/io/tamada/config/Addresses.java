@@ -2,11 +2,9 @@ package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.settings.SettingDefinition;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads `host:port` in the forms Patroni accepts: IPv6 in brackets, and for PostgreSQL several
 /// comma-separated hosts before one port.

@@ -6,7 +6,6 @@ import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.ValueShape;
-
 import java.util.List;
 
 /// Declares the settings of the section `bootstrap`.

@@ -2,7 +2,6 @@ package io.tamada.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.Warnings;
@@ -10,11 +9,9 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.postgres.hooks.Scripts;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Validates a dynamic configuration, such as `bootstrap.dcs`, against [ClusterSettings]. The
 /// values are checked by the codec that later reads them from etcd, and are not changed here.

@@ -1,14 +1,12 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Reads `etcd3`.
 final class EtcdReader {

@@ -1,14 +1,12 @@
 package io.tamada.config;
 
 import io.tamada.platform.settings.SettingsSchema;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Suggests the key that a misspelled or misplaced key was meant to be. It receives the keys of
 /// each section that was read, which come from the schema and from the names that the user has

@@ -9,7 +9,8 @@ import java.util.Map;
 /// @param ttl the lease duration in seconds. A failed leader is replaced when its lease expires.
 public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
 
-    /// The shortest ttl that tolerates a slow disk and an etcd election. See docs/reference/benchmarks.md for
+    /// The shortest ttl that tolerates a slow disk and an etcd election. See
+    // docs/reference/benchmarks.md for
     /// the measurement.
     public static final int DEFAULT_TTL = 5;
 

@@ -1,14 +1,12 @@
 package io.tamada.config;
 
 import io.tamada.core.net.HostPort;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Reads `tamada.node`, and derives the settings that the file omits: the passwords, which are the
 /// same on every node, and the endpoints of the managed etcd.

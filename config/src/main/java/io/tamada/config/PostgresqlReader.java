@@ -3,9 +3,6 @@ package io.tamada.config;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Reads `postgresql`. Settings that the dynamic configuration also has are read by their
 /// definitions in [ClusterSettings].

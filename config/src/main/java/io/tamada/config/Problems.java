@@ -1,7 +1,6 @@
 package io.tamada.config;
 
 import io.tamada.platform.settings.SettingsSchema;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

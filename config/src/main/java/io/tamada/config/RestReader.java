@@ -3,11 +3,9 @@ package io.tamada.config;
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.rest.tls.CipherList;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Reads `restapi`.
 final class RestReader {

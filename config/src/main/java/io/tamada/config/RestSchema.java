@@ -5,7 +5,6 @@ import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
-
 import java.util.List;
 
 /// Declares the settings of the section `restapi`.

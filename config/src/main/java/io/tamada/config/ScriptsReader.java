@@ -4,9 +4,6 @@ import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +12,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the user's commands from `postgresql` and `bootstrap`.
 final class ScriptsReader {

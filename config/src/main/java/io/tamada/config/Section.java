@@ -4,9 +4,6 @@ import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingsSchema;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -18,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// One mapping of a YAML document, from which the readers take settings by their definitions. An
 /// invalid value is recorded as a problem and the default is used, so that one run reports all

@@ -3,13 +3,11 @@ package io.tamada.config;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.platform.settings.SettingDefinition;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Reads [AgentSettings] from a YAML file in the format of Patroni and from the environment.
 public final class SettingsReader {

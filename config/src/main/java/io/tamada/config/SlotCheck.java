@@ -1,7 +1,6 @@
 package io.tamada.config;
 
 import io.tamada.platform.settings.ClusterSettings;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -2,7 +2,6 @@ package io.tamada.config;
 
 import io.tamada.core.member.MemberTags;
 import io.tamada.platform.settings.SettingDefinition;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -5,7 +5,6 @@ import io.tamada.platform.settings.SettingCatalog;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
-
 import java.util.List;
 
 /// Declares the built-in settings of the section `tamada`, which Patroni does not have.

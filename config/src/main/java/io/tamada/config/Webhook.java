@@ -1,9 +1,6 @@
 package io.tamada.config;
 
 import io.tamada.core.cluster.EventKind;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -13,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One entry of `tamada.webhooks`, to which events are sent.
 ///

@@ -1,12 +1,11 @@
 package io.tamada.config;
 
+import java.util.List;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-
-import java.util.List;
-import java.util.regex.Pattern;
 
 /// Describes a YAML syntax error for the author of the text. The parser's own messages are hard to
 /// understand, name the line where parsing stopped, and quote the text, which may be a password.

@@ -3,17 +3,15 @@ package io.tamada.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.net.HostPort;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// What follows from `tamada.node`.
 class NodeReaderTest {

@@ -1,7 +1,6 @@
 package io.tamada.haproxy;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;

@@ -1,13 +1,12 @@
 package io.tamada.haproxy;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The assignment of members to numbered slots. HAProxy's servers are named by slot (`member1`),
 /// because a server's address can change at run time, but its name cannot.

@@ -1,10 +1,9 @@
 package io.tamada.haproxy;
 
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One server of one backend, as a running HAProxy reports it (`show servers state`).
 ///

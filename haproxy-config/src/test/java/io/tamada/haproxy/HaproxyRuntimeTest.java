@@ -3,9 +3,6 @@ package io.tamada.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.haproxy.FakeMember.Role;
-
-import org.junit.jupiter.api.Test;
-
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -13,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /// Members come, go and move in a running HAProxy.
 final class HaproxyRuntimeTest {

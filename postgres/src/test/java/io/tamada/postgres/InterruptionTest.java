@@ -1,7 +1,6 @@
 package io.tamada.postgres;
 
 import static io.tamada.postgres.LinuxPostgresControlTest.postmaster;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.postgres.DataDirectory;
@@ -17,11 +16,6 @@ import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +28,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Clones and rewinds that are refused, killed in the middle, or must make room, on real
 /// PostgreSQL.

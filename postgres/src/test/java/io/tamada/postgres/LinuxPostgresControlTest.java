@@ -25,14 +25,6 @@ import io.tamada.postgres.settings.InstanceSettings.BootstrapUser;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRoles;
 import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.PGConnection;
-import org.postgresql.replication.LogSequenceNumber;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -46,6 +38,12 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.LogSequenceNumber;
 
 /// One node on real PostgreSQL.
 @Unprivileged

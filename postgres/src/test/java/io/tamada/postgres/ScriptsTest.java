@@ -14,11 +14,6 @@ import io.tamada.dcs.kv.Bytes;
 import io.tamada.postgres.hooks.Scripts;
 import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.hooks.Scripts.ReplicaMethod;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -28,6 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The user's scripts on real PostgreSQL.
 @Unprivileged

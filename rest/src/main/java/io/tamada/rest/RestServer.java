@@ -6,13 +6,11 @@ import io.tamada.rest.http.ConnectionLimits;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.HttpServer;
 import io.tamada.rest.http.ReadApi;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The REST API server of an agent. It registers no shutdown hook, because the agent determines the
 /// order of the shutdown.

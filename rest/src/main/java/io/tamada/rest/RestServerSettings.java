@@ -2,15 +2,13 @@ package io.tamada.rest;
 
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of the REST API server, from the section `restapi`.
 ///

@@ -3,9 +3,6 @@ package io.tamada.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.port.ControlStore;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,6 +10,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import org.junit.jupiter.api.Test;
 
 /// What the log says of a change of the configuration.
 class ConfigLogTest {

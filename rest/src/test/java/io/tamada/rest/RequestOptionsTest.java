@@ -12,16 +12,14 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.wal.Timeline;
 import io.tamada.rest.api.Caller;
-
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
 
 /// The overrides of `/switchover`, `/failover` and `/restart`, and the refusals that name them.
 class RequestOptionsTest {

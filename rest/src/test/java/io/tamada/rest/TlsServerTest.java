@@ -1,9 +1,8 @@
 package io.tamada.rest;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.Member;
@@ -12,12 +11,6 @@ import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.rest.peer.HttpPeerProbe;
 import io.tamada.rest.tls.TestPki;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +18,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The server's TLS and the peers' TLS against each other.
 class TlsServerTest {

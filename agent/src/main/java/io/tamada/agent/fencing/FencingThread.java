@@ -3,13 +3,11 @@ package io.tamada.agent.fencing;
 import io.tamada.core.fencing.FencingWatch;
 import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.TimeSource;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The fencing thread, which is the second fencing layer. It stops a primary that the HA loop has
 /// not stopped in time, whatever the reason. It depends only on [WriteDeadline], and [FencingWatch]

@@ -8,13 +8,11 @@ import io.tamada.core.lease.WriteDeadline;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.os.WatchdogDevice;
-
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-
-import java.time.Duration;
 
 /// The last fencing layer: the kernel resets the machine if the lease is not renewed in time, as it
 /// does under Patroni with the same settings.

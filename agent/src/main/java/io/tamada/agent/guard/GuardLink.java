@@ -2,15 +2,13 @@ package io.tamada.agent.guard;
 
 import io.tamada.agent.guard.GuardFrames.GuardCommand;
 import io.tamada.agent.guard.GuardFrames.GuardResponse;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// One connection to a guard. Only the guard's manager thread may use it, except for [#wake].
 final class GuardLink implements AutoCloseable {

@@ -7,12 +7,10 @@ import io.tamada.core.fencing.FencingStatus.Layer;
 import io.tamada.core.fencing.FencingStatus.LayerState;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Passes requests from the HA loop's thread to the thread that communicates with the guard, and
 /// passes the guard's responses back. The lock is held only for a few assignments.

@@ -5,7 +5,6 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.DeadLeaderRelease;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

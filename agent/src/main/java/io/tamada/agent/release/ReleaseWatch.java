@@ -5,11 +5,6 @@ import io.tamada.core.loop.GuardRelease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.supervision.SupervisedEnvironment;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +16,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Maintains a shell that runs [ReleaseMain] when both this process and the postmaster have died.
 /// The guard cannot release the leader lock itself: it supports neither gRPC nor TLS, and must

@@ -8,16 +8,14 @@ import io.tamada.platform.http.PeerTls;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.peer.EtcdV2Probe;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Checks for a cluster in etcd's v2 API. A section named `etcd` may come from a Patroni cluster
 /// that uses that API. Through the v3 API, this member would find no cluster and would bootstrap a

@@ -3,13 +3,11 @@ package io.tamada.agent.run;
 import io.tamada.core.decision.Action;
 import io.tamada.core.loop.HaLoop;
 import io.tamada.platform.runtime.Waker;
-
+import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.time.Duration;
-import java.util.function.Supplier;
 
 /// Runs the HA loop on the calling thread until a decision makes the agent exit.
 ///

@@ -9,14 +9,12 @@ import io.tamada.core.member.MemberProfile;
 import io.tamada.core.port.ClusterStore.ReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.slot.SlotName;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Checks on the first successful DCS read whether this member's name can be used. Two agents with
 /// the same name would each treat the other's leader lock as their own, and of two members whose

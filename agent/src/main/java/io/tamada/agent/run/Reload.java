@@ -5,14 +5,12 @@ import io.tamada.config.SettingsChange;
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
 import io.tamada.platform.log.AgentLog;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reloads the configuration on SIGHUP and applies the settings that can change in a running agent.
 /// A file that contains an error changes nothing.

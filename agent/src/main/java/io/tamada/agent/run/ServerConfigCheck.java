@@ -9,11 +9,6 @@ import io.tamada.core.cluster.RemoteSource;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.rest.control.ConfigCheck;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +16,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Validates a dynamic configuration before it is written. A value that every agent would ignore in
 /// favor of the default is always an error. The `postgres` binary checks the server parameters,

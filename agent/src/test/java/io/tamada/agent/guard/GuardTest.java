@@ -11,11 +11,6 @@ import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import io.tamada.postgres.server.InstanceProcesses;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -29,6 +24,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The guard's program beside real PostgreSQL.
 @Unprivileged

@@ -8,11 +8,6 @@ import io.tamada.core.decision.RuleId;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.AgentEvent;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +15,9 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /// How loudly the log tells of what the loop does.
 class LogJournalTest {

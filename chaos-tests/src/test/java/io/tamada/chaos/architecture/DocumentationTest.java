@@ -1,10 +1,7 @@
 package io.tamada.chaos.architecture;
 
 import static io.tamada.chaos.architecture.SourceTree.ROOT;
-
 import static org.assertj.core.api.Assertions.assertThat;
-
-import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +13,7 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /// The links, files and types that the manual mentions exist.
 class DocumentationTest {

@@ -3,7 +3,6 @@ package io.tamada.chaos.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.cluster.AgentProgram;
-
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

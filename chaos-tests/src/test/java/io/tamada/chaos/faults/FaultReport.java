@@ -2,7 +2,6 @@ package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.TestBinaries;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;

@@ -1,7 +1,6 @@
 package io.tamada.chaos.faults;
 
 import io.tamada.chaos.cluster.AgentProgram;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -10,7 +10,6 @@ import io.tamada.chaos.faults.Row.Family;
 import io.tamada.chaos.faults.Row.Need;
 import io.tamada.chaos.faults.Row.Preparation;
 import io.tamada.chaos.faults.Row.Variant;
-
 import java.time.Duration;
 import java.util.List;
 

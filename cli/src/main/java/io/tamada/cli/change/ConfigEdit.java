@@ -4,20 +4,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.config.YamlDocument;
 import io.tamada.config.YamlText;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Applies the changes that options or a file describe to a dynamic configuration.
 final class ConfigEdit {

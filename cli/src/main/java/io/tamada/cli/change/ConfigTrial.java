@@ -10,9 +10,6 @@ import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.control.ConfigCheck;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Validates a dynamic configuration as the REST API does before it stores one. If this machine
 /// runs PostgreSQL, the parameters are checked against that server.

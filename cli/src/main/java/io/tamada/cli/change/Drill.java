@@ -7,11 +7,9 @@ import io.tamada.core.failover.SyncRace;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The kinds of drill, and the conditions under which each one is refused.
 enum Drill {

@@ -1,7 +1,6 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
@@ -25,13 +24,6 @@ import io.tamada.postgres.drill.DrillWriter;
 import io.tamada.postgres.server.InstanceProcesses;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.control.TrialStartCheck;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +37,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Disrupts the leader while test clients write, and reports what these clients observed.
 @Command(

@@ -9,9 +9,10 @@ import io.tamada.command.RoleChoice;
 import io.tamada.command.TimeArgument;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.member.Member;
-
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,10 +20,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /// Cancels scheduled restarts or a scheduled switchover.
 @Command(

@@ -5,13 +5,11 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberOption;
 import io.tamada.command.RoleChoice;
 import io.tamada.core.member.Member;
-
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /// The base class of the commands that act on selected members of a cluster, or on all of them.
 abstract class MembersCommand extends ControlCommand {

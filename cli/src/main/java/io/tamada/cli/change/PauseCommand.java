@@ -1,7 +1,6 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
@@ -14,19 +13,16 @@ import io.tamada.core.member.Member;
 import io.tamada.core.time.Durations;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Turns maintenance mode on and off.
 public abstract class PauseCommand extends ControlCommand {

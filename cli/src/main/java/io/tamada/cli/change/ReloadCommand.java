@@ -4,10 +4,8 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.Member;
-
-import picocli.CommandLine.Command;
-
 import java.util.List;
+import picocli.CommandLine.Command;
 
 /// Makes agents reload their configuration files.
 @Command(

@@ -7,12 +7,10 @@ import io.tamada.command.FormatOption;
 import io.tamada.command.MemberRows;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
-
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-
-import java.time.Duration;
 
 /// Deletes the keys of a cluster from etcd.
 @Command(

@@ -1,7 +1,6 @@
 package io.tamada.cli.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.MemberApi;
@@ -13,19 +12,16 @@ import io.tamada.features.operations.command.OperationClient;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.restart.RollingRestartOptions;
 import io.tamada.features.operations.restart.RollingRestartPlanner;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// Restarts PostgreSQL on members, immediately or at a scheduled time.
 @Command(

@@ -4,13 +4,11 @@ import io.tamada.command.TimeOption;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
 import io.tamada.rest.control.RequestOptions;
-
+import java.time.Duration;
+import java.util.Map;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
-
-import java.time.Duration;
-import java.util.Map;
 
 /// The options that `switchover` and `restart` share for long transactions of pooled clients.
 final class StopOptionsMixin {

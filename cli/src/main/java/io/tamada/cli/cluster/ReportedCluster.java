@@ -3,9 +3,7 @@ package io.tamada.cli.cluster;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.haproxy.ProxyMember;
-
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -26,12 +25,6 @@ import io.tamada.haproxy.HaproxyRuntime;
 import io.tamada.haproxy.RuntimeResponse;
 import io.tamada.node.NodeVolume;
 import io.tamada.rest.status.FeatureReport;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -42,6 +35,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// Runs all checks that are possible from this machine. The exit code is 1 if any check fails.
 @Command(

@@ -1,7 +1,6 @@
 package io.tamada.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.PatroniMember;
 import io.tamada.config.UnknownKeys;
@@ -14,15 +13,13 @@ import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Checks a cluster, based on the keys in etcd and the responses of its members.
 final class MemberChecks {

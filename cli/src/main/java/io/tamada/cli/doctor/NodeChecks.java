@@ -17,9 +17,6 @@ import io.tamada.node.etcd.NodeCertificates;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.postgres.MemberQuery;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -30,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Checks this node's connection to etcd, its configuration, its certificates, and the PostgreSQL
 /// roles that it is configured to use.

@@ -6,13 +6,11 @@ import io.tamada.command.DcsOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Diagnosis;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that the proxies monitor every member, and that a running HAProxy routes writes to the
 /// leader.

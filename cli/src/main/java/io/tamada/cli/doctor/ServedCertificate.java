@@ -2,9 +2,6 @@ package io.tamada.cli.doctor;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.http.PeerTls;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,10 +12,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the certificate that a server presents to its clients. A renewed file has no effect until
 /// the server has loaded it.

@@ -4,7 +4,6 @@ import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.TrialStartCheck;
-
 import java.util.List;
 import java.util.Map;
 

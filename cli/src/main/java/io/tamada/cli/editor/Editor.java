@@ -1,12 +1,11 @@
 package io.tamada.cli.editor;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the user's editor on a temporary file that only the user can read.
 public final class Editor {

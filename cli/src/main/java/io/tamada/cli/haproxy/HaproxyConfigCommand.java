@@ -11,16 +11,6 @@ import io.tamada.haproxy.ProxySlots;
 import io.tamada.haproxy.ReadBalance;
 import io.tamada.haproxy.Reconciliation;
 import io.tamada.haproxy.RestCheck;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -30,6 +20,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// Prints a configuration for HAProxy, or updates the members of a running HAProxy. The exit code
 /// is 0 on success, 1 if the cluster or the proxy is unreachable or a reload is needed, and 2 for a
@@ -95,19 +92,22 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private String bind = "*";
 
     @Option(
-            names = "--write-port", paramLabel = "PORT",
+            names = "--write-port",
+            paramLabel = "PORT",
             defaultValue = "5432",
             description = "Port that routes to the primary. Default: ${DEFAULT-VALUE}.")
     private int writePort;
 
     @Option(
-            names = "--read-port", paramLabel = "PORT",
+            names = "--read-port",
+            paramLabel = "PORT",
             defaultValue = "5433",
             description = "Port that routes to the standbys. Default: ${DEFAULT-VALUE}.")
     private int readPort;
 
     @Option(
-            names = "--statistics-port", paramLabel = "PORT",
+            names = "--statistics-port",
+            paramLabel = "PORT",
             defaultValue = "8404",
             description = "Port of HAProxy's statistics page. Default: ${DEFAULT-VALUE}.")
     private int statisticsPort;
@@ -137,7 +137,8 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     }
 
     @Option(
-            names = "--balance", paramLabel = "ALGORITHM",
+            names = "--balance",
+            paramLabel = "ALGORITHM",
             defaultValue = "source",
             description =
                     "How connections are distributed over the standbys and the poolers:"
@@ -147,7 +148,8 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private Balance balance = Balance.source;
 
     @Option(
-            names = "--slots", paramLabel = "N",
+            names = "--slots",
+            paramLabel = "N",
             defaultValue = "8",
             description =
                     "Number of server slots in each backend. Free slots allow members to be"
@@ -202,7 +204,8 @@ public final class HaproxyConfigCommand implements Callable<Integer> {
     private @Nullable String reloadCommand;
 
     @Option(
-            names = "--check-method", paramLabel = "METHOD",
+            names = "--check-method",
+            paramLabel = "METHOD",
             defaultValue = "OPTIONS",
             description =
                     "HTTP method of the health checks: ${COMPLETION-CANDIDATES}. Default:"

@@ -3,9 +3,6 @@ package io.tamada.cli.haproxy;
 import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.platform.os.FileFailure;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -17,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps an external HAProxy in line with the members of a cluster. It needs only the members' REST
 /// API, so it also runs on a machine that is not a node. No error ends the loop.

@@ -1,11 +1,9 @@
 package io.tamada.cli.haproxy;
 
 import io.tamada.haproxy.ProxyMember;
-
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
-
-import java.util.regex.Pattern;
 
 /// Parses `name=host:port,restport`. An IPv6 host must be in brackets.
 final class ProxyMemberOption implements ITypeConverter<ProxyMember> {

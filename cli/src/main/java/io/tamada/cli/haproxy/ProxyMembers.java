@@ -2,10 +2,8 @@ package io.tamada.cli.haproxy;
 
 import io.tamada.cli.cluster.ReportedCluster;
 import io.tamada.haproxy.ProxyMember;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Converts the members of `GET /cluster` into servers of HAProxy.
 final class ProxyMembers {

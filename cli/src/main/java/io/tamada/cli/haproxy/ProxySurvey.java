@@ -1,14 +1,12 @@
 package io.tamada.cli.haproxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
-
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

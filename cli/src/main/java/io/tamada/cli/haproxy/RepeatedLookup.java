@@ -2,7 +2,6 @@ package io.tamada.cli.haproxy;
 
 import io.tamada.dcs.DnsRecords;
 import io.tamada.haproxy.ProxyMember;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-
 import javax.naming.NamingException;
 
 /// Determines how host names must be written so that a running HAProxy can resolve them again.

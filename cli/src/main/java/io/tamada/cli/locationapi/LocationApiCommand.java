@@ -35,13 +35,15 @@ public final class LocationApiCommand implements Callable<Integer> {
     private static final int MAX_PORT = 65_535;
 
     @Option(
-            names = "--app", paramLabel = "NAME",
+            names = "--app",
+            paramLabel = "NAME",
             required = true,
             description = "Name of the application, as in APP_NAME of the nodes. Required.")
     private String application = "";
 
     @Option(
-            names = "--port", paramLabel = "PORT",
+            names = "--port",
+            paramLabel = "PORT",
             defaultValue = "8080",
             description = "Port to listen on. Default: 8080.")
     private int port;
@@ -51,14 +53,16 @@ public final class LocationApiCommand implements Callable<Integer> {
 
     static final class Where {
         @Option(
-                names = "--resolve", paramLabel = "NAME",
+                names = "--resolve",
+                paramLabel = "NAME",
                 description =
                         "DNS name that resolves to the addresses of the nodes, such as a"
                                 + " Compose service name. Either this option or --hosts is required.")
         private @Nullable String name;
 
         @Option(
-                names = "--hosts", paramLabel = "HOSTS",
+                names = "--hosts",
+                paramLabel = "HOSTS",
                 split = ",",
                 description =
                         "Hosts of the nodes, separated by commas. Either this option or"

@@ -2,9 +2,6 @@ package io.tamada.cli.query;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Parses a libpq connection string in either of its forms (PostgreSQL manual, "Connection
 /// Strings"). Missing parameters are taken from libpq's environment variables.

@@ -7,9 +7,7 @@ import io.tamada.command.RoleChoice;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

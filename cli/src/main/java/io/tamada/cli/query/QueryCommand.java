@@ -10,14 +10,6 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.postgres.MemberQuery;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -25,6 +17,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Runs SQL on a member's server. As in patronictl, `-c` and `-d` mean the SQL command and the
 /// database here, so the short options that locate the cluster must precede the command's name.

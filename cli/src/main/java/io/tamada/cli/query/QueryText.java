@@ -2,12 +2,10 @@ package io.tamada.cli.query;
 
 import io.tamada.command.OutputFormat;
 import io.tamada.postgres.MemberQuery.QueryResult.Rows;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Formats the result of a query.
 final class QueryText {

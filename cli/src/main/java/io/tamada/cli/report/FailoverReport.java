@@ -3,12 +3,10 @@ package io.tamada.cli.report;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Formats the last failover as a Markdown report.
 final class FailoverReport {

@@ -3,11 +3,9 @@ package io.tamada.cli.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.config.YamlDocument;
 import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.dcs.codec.Secrets;
-
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedSet;

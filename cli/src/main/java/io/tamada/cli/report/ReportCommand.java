@@ -1,7 +1,6 @@
 package io.tamada.cli.report;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -22,12 +21,6 @@ import io.tamada.features.observability.journal.JournalFile;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.server.ServerInspection;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +34,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// Collects the information that is needed to analyze a problem elsewhere. If a part cannot be
 /// read, its file contains the error instead, because a report is needed most when something is

@@ -12,13 +12,11 @@ import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.dcs.EtcdNodeRecords;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.platform.runtime.SystemClock;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the members of etcd and the records of the nodes that run them.
 public final class EtcdMembershipReader {

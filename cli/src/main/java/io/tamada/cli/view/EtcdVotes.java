@@ -4,10 +4,8 @@ import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.EtcdMembership;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the voting etcd members, and determines whether etcd would tolerate the failure of one.
 ///

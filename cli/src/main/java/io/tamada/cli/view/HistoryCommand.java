@@ -5,16 +5,13 @@ import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.wal.TimelineHistory;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /// Shows the timeline history, which has an entry for each failover and switchover.
 @Command(

@@ -1,7 +1,6 @@
 package io.tamada.cli.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
@@ -12,12 +11,6 @@ import io.tamada.command.TextTable;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipRule;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /// Shows the nodes with managed etcd, their etcd members, and the next planned membership change.
 @Command(

@@ -2,7 +2,6 @@ package io.tamada.cli.view;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
@@ -12,18 +11,15 @@ import io.tamada.config.YamlText;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.dcs.codec.ConfigHistory;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Shows the dynamic configuration or the history of its changes.
 @Command(

@@ -6,13 +6,11 @@ import io.tamada.command.MemberRows;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
-
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /// Shows the members as a replication tree.
 @Command(

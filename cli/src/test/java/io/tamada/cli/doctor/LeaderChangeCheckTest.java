@@ -12,11 +12,9 @@ import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.rest.control.JsonBody;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class LeaderChangeCheckTest {
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.command.MemberApi.MemberApiResponse;
 import io.tamada.features.api.Diagnosis;
-
 import org.junit.jupiter.api.Test;
 
 class StartChecksTest {

@@ -7,13 +7,11 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.EtcdMembership;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 class EtcdVotesTest {
 

@@ -2,14 +2,12 @@ package io.tamada.core.failover;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.lease.LeaseState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A failover or switchover that is in progress, as it is shown to operators. No decision depends
 /// on it. [LeaderChangeDetector] finds it.

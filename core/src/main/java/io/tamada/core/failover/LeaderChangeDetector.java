@@ -15,9 +15,6 @@ import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -26,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Recognizes a failover or switchover in progress. The dashboard, the commands and the events all
 /// use this class, so that they describe the cluster in the same way.

@@ -1,9 +1,6 @@
 package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -15,10 +12,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// Connects to a server, directly or through a proxy, and sends requests before one deadline.
 /// Another thread can abort the transfer.

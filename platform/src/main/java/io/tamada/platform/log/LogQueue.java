@@ -1,7 +1,5 @@
 package io.tamada.platform.log;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,6 +10,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
+import org.jspecify.annotations.Nullable;
 
 /// A bounded queue of log records, which one thread writes to a sink. Logging never waits for the
 /// sink. If the queue is full, the record is dropped and counted.

@@ -1,7 +1,5 @@
 package io.tamada.platform.os;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /// Emulates a watchdog with a named pipe, like Patroni's `testing` driver, so that a configuration
 /// can be tested on a machine without a watchdog. Commands that a device would receive through

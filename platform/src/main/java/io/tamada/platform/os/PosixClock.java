@@ -2,7 +2,6 @@ package io.tamada.platform.os;
 
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;

@@ -1,7 +1,5 @@
 package io.tamada.platform.os;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -13,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Drops root privileges permanently. PostgreSQL refuses to run as root, and the agent does not
 /// need to. If the agent is started as root, the whole process switches to the owner of the data

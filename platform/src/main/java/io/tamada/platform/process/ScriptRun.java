@@ -1,10 +1,6 @@
 package io.tamada.platform.process;
 
 import io.tamada.platform.os.PosixKill;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One run of a user's script. The script runs in its own session and in the agent's working
 /// directory, and its output is written to the log.

@@ -1,9 +1,6 @@
 package io.tamada.platform.process;
 
 import io.tamada.platform.os.PosixKill;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a program whose output is written to a file. The program gets its own session,
 /// because several PostgreSQL tools start child processes that must be killed together with them.

@@ -1,16 +1,15 @@
 package io.tamada.platform.runtime;
 
-import org.jspecify.annotations.Nullable;
-import org.newsclub.net.unix.AFUNIXDatagramSocket;
-import org.newsclub.net.unix.AFUNIXSocketAddress;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.newsclub.net.unix.AFUNIXDatagramSocket;
+import org.newsclub.net.unix.AFUNIXSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Notifies the service manager with the protocol of `sd_notify(3)`. Without a notification,
 /// systemd stops a unit of `Type=notify` or `notify-reload` at its start timeout. Patroni's

@@ -2,7 +2,6 @@ package io.tamada.platform.runtime;
 
 import io.tamada.platform.log.AgentLog;
 import io.tamada.platform.log.CriticalLog;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package io.tamada.platform.settings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.SynchronousMode;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

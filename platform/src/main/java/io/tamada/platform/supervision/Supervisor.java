@@ -2,15 +2,13 @@ package io.tamada.platform.supervision;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.PosixKill;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps one child process running, using a dedicated thread. The process survives the agent, and
 /// the next agent finds and adopts it.

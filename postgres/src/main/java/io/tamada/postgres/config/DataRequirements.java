@@ -2,9 +2,6 @@ package io.tamada.postgres.config;
 
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The minimum parameter values that a data directory requires. PostgreSQL does not start with
 /// lower values, but a running server keeps the values that it was started with.

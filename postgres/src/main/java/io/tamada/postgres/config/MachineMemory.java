@@ -1,12 +1,11 @@
 package io.tamada.postgres.config;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The memory that this machine can provide to a server, read from `/proc/meminfo`.
 ///

@@ -1,16 +1,14 @@
 package io.tamada.postgres.config;
 
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.jspecify.annotations.Nullable;
-import org.postgresql.core.Utils;
-
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.Utils;
 
 /// The functions that pg_rewind calls on its source (PostgreSQL manual, "pg_rewind"). A role that
 /// is not a superuser needs the EXECUTE privilege on each of them.

@@ -2,10 +2,6 @@ package io.tamada.postgres.config;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.CleanEnvironment;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +11,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The directories outside the data directory that a server needs in order to start. They may be on
 /// a file system that a reboot empties.

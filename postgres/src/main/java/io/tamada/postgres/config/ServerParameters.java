@@ -3,9 +3,6 @@ package io.tamada.postgres.config;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -16,6 +13,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The effective server parameters, with Patroni's precedence: the local configuration overrides
 /// the dynamic one, and controlled parameters override both. Controlled parameters must agree in

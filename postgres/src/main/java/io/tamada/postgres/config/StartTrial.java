@@ -5,11 +5,6 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +17,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs a trial start of `postgres` with settings that are not in effect yet, concurrently with the
 /// running server. A reload ignores many errors that prevent a start.

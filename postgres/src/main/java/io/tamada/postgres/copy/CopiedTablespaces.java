@@ -8,10 +8,6 @@ import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tracks the tablespaces of an unfinished base backup. pg_basebackup leaves them behind when it
 /// fails, refuses directories that are not empty, and writes the links to them last. Without this

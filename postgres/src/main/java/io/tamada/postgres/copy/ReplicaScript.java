@@ -10,9 +10,6 @@ import io.tamada.postgres.operation.RunningLeftovers;
 import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Runs one custom replica creation method (`create_replica_methods`), with the arguments that
 /// Patroni passes.

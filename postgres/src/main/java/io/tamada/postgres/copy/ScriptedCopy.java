@@ -11,13 +11,11 @@ import io.tamada.postgres.operation.RunningLeftovers;
 import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.operation.TaskResult;
 import io.tamada.postgres.server.InstanceParts;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates a standby while the cluster has no leader, with the custom methods that need none, such
 /// as a restore from an archive.

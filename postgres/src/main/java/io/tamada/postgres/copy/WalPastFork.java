@@ -8,7 +8,6 @@ import io.tamada.platform.process.Tool;
 import io.tamada.postgres.operation.RunningTask;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.InstanceSettings;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,7 +1,6 @@
 package io.tamada.postgres.drill;
 
 import io.tamada.core.postgres.Upstream;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

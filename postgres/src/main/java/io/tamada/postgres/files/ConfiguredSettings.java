@@ -3,7 +3,6 @@ package io.tamada.postgres.files;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.settings.InstanceSettings;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

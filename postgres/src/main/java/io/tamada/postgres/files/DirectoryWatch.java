@@ -5,11 +5,6 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,6 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The state of the data directory. Background threads inspect it, and the HA loop reads the
 /// result.

@@ -4,10 +4,6 @@ import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.files.StateDirectory.Aside;
 import io.tamada.postgres.files.StateDirectory.Mark;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -18,6 +14,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The data directory that a re-clone replaces. It is kept until the new standby streams, because
 /// until then it may be the better copy.

@@ -3,10 +3,6 @@ package io.tamada.postgres.files;
 import io.tamada.core.postgres.DataDirectory.Backup;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Detects a manually restored backup that has not been recovered yet, and reads its recovery
 /// settings.

@@ -4,16 +4,14 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Storage.Space;
 import io.tamada.core.time.Monotonic;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes to the server's storage every few seconds, on a separate thread that may hang
 /// indefinitely. Readers of the result never block, and can see that the write hangs.

@@ -5,17 +5,15 @@ import io.tamada.platform.process.ScriptRun;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackCall;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackEvent;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs callbacks in the background. As in Patroni, a new callback kills the previous one, and
 /// `on_reload` is independent of the others.

@@ -5,11 +5,6 @@ import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.server.InstanceParts;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -21,6 +16,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// WAL that a former primary had not archived when it stopped. A standby archives nothing, the new
 /// primary treats received WAL as archived, and a rewind may remove the files. The archive would

@@ -13,7 +13,6 @@ import io.tamada.postgres.hooks.Scripts.CustomBootstrap;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,15 +10,13 @@ import io.tamada.postgres.files.SkippedTimelines;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.ServerMonitor;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Promotes a running standby as `pg_ctl promote` does, with a file and a signal, so that it needs
 /// no connection at the critical moment.

@@ -16,11 +16,6 @@ import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.BootstrapUser;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
-import org.postgresql.core.Utils;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,6 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.core.Utils;
 
 /// Creates the roles that the cluster needs; after our own initdb also the users and the hook of
 /// the bootstrap, in Patroni's order. On an adopted instance only what is missing is created, and

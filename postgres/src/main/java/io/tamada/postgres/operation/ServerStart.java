@@ -26,11 +26,6 @@ import io.tamada.postgres.server.Postmaster;
 import io.tamada.postgres.server.ServerMonitor;
 import io.tamada.postgres.server.StaleLock;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +36,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Starts the server, as a primary or as a standby, and waits until it answers.
 public final class ServerStart {

@@ -7,14 +7,12 @@ import io.tamada.platform.process.CommandLine;
 import io.tamada.platform.process.ScriptRun;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.Postmaster;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Stops the server. A fast stop takes as long as its checkpoint and the next primary need
 /// ([ShutdownWatch] terminates whatever else delays it); it can be made immediate while it runs.

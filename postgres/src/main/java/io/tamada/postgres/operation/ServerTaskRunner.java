@@ -6,13 +6,11 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.postgres.server.ProgressCounter;
-
+import java.io.IOException;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-import java.util.Locale;
 
 /// Runs one operation at a time, each on a thread of its own. A stop cancels whatever runs and
 /// comes next.

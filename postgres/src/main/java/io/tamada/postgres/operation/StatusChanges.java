@@ -5,12 +5,10 @@ import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.postgres.hooks.CallbackWatch.CallbackRole;
 import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
-
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
 
 /// Reacts to changes in the server's status: runs the user's callbacks, and keeps the agent's state
 /// files up to date.

@@ -8,11 +8,6 @@ import io.tamada.core.postgres.Upstream;
 import io.tamada.platform.process.Tool;
 import io.tamada.postgres.files.StateDirectory;
 import io.tamada.postgres.server.InstanceParts;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -21,6 +16,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Archives the WAL that a former primary has left, while the server runs as a standby. A separate
 /// thread retries each segment until it is archived, and no WAL is removed meanwhile.

@@ -3,9 +3,6 @@ package io.tamada.postgres.pooler;
 import io.tamada.postgres.operation.RoleProvision;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +10,7 @@ import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The role with which poolers look up the passwords of clients. It can also read the rules of
 /// `pg_hba.conf`. It learns no password of a superuser or a replication role.

@@ -2,21 +2,18 @@ package io.tamada.postgres.server;
 
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
-
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Properties;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ssl.NonValidatingFactory;
 import org.postgresql.ssl.WrappedFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.Properties;
-
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 
 /// The socket factory for connections with a client certificate. The driver reads only one key
 /// format, whereas libpq reads all that OpenSSL supports. The driver creates one factory for each

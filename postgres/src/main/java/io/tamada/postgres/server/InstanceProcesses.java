@@ -1,9 +1,6 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// All processes of one PostgreSQL server: their executable is `postgres`, and their working
 /// directory is the data directory. Each is its own process group. A busy backend survives its

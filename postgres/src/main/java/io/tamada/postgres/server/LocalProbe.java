@@ -8,11 +8,6 @@ import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -23,6 +18,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Queries the status of the local server over one persistent connection. Only one thread may use
 /// it, except for {@link #lastError}.

@@ -3,11 +3,6 @@ package io.tamada.postgres.server;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.core.time.Monotonic;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Checks whether the server accepts new connections. If the postmaster hangs, existing sessions
 /// continue, including the agent's, so only a new connection shows the problem.

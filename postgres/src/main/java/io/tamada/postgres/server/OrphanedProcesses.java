@@ -1,10 +1,6 @@
 package io.tamada.postgres.server;
 
 import io.tamada.platform.os.PosixKill;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Kills the processes that a postmaster has left behind. Most backends notice its death and exit.
 /// A busy one does not: it still acknowledges writes, and holds the shared memory that a new

@@ -2,14 +2,12 @@ package io.tamada.postgres.server;
 
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.os.OutputFile;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps the server's output from filling the disk. Without the logging collector, that output is
 /// the whole server log.

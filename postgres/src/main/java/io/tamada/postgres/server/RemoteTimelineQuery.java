@@ -7,10 +7,6 @@ import io.tamada.core.wal.TimelineHistory;
 import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -22,6 +18,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Queries the timeline and the timeline history of a remote primary. It uses the replication
 /// protocol, because that is what the remote `pg_hba.conf` allows.

@@ -9,17 +9,15 @@ import io.tamada.postgres.config.LiveConfiguration.ServerRole;
 import io.tamada.postgres.files.DirectoryWatch;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The short commands: upstream, configuration, checkpoint.
 public final class ServerCommands {

@@ -15,17 +15,15 @@ import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.files.TimedFileAccess;
 import io.tamada.postgres.files.TimelineFiles;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tracks the postmaster and the server's latest status. One thread polls every second, and more
 /// often while a caller waits for a change. Readers never block.

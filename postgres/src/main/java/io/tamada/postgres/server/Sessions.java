@@ -7,12 +7,6 @@ import io.tamada.postgres.files.PostmasterPid;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
 import io.tamada.postgres.settings.InstanceSettings.LocalAccess;
-
-import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +24,10 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Opens the agent's own connections.
 public final class Sessions {

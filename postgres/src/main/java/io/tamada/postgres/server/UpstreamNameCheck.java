@@ -6,10 +6,6 @@ import io.tamada.core.slot.SlotName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,6 +13,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Whether the leader of a standby cluster can go by its own name on the cluster that it follows.
 /// A member of the same name there would be taken to have what only this one has, since PostgreSQL

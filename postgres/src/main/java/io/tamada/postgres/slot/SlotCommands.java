@@ -10,11 +10,6 @@ import io.tamada.postgres.server.InstanceParts;
 import io.tamada.postgres.server.ServerCommands;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -24,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates, advances and drops replication slots of the local server. Each statement rechecks its
 /// own condition, because the plan may be a second old.

@@ -22,10 +22,6 @@ import io.tamada.postgres.server.ServerCommands;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.server.Sessions.SessionKind;
 import io.tamada.postgres.settings.InstanceSettings.DatabaseRole;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -40,6 +36,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Copies logical slots from the leader. Up to PostgreSQL 16, a standby cannot create them, so the
 /// leader's state file is put in place while the server is down.

@@ -6,15 +6,13 @@ import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DataRequirementsTest {
 

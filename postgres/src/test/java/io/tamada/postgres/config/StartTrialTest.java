@@ -7,17 +7,15 @@ import io.tamada.postgres.InitdbTemplate;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Settings that a running server passes over, tried on data whose server is down.
 @Unprivileged

@@ -12,13 +12,11 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.Unprivileged;
-
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.util.function.UnaryOperator;
 
 /// Nothing takes the request for a promotion back while the server runs.
 @Unprivileged

@@ -6,15 +6,13 @@ import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.RestTls;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides who may send a command. The configured checks apply in Patroni's order: address,
 /// certificate, password. If none is configured, only this machine and the members are accepted,

@@ -13,11 +13,6 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.core.switchover.SwitchoverCheck;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Checks whether any member could take over for a switchover or failover request, and explains
 /// why not. The members make the final decision themselves.

@@ -1,15 +1,12 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.micronaut.http.HttpRequest;
-
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.Set;
-import java.util.function.Function;
 
 /// The body of a command outside `/v1`. It is checked as a JSON tree, because these commands accept
 /// the loosely typed values that Patroni accepts and report errors as plain text.

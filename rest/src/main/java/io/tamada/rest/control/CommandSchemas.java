@@ -1,10 +1,8 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Describes the bodies of the commands outside `/v1` for the OpenAPI document. The commands do not
 /// bind their requests to these records, because they accept Patroni's other spellings too, such as

@@ -1,7 +1,6 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.loop.Snapshot;
@@ -13,15 +12,13 @@ import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.rest.api.Caller;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// `/config`: changes the dynamic configuration of the cluster.
 final class ConfigRequests {

@@ -12,7 +12,6 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
-
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests of the dashboard that need the same access as a command.

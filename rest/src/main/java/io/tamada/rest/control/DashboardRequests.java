@@ -1,13 +1,11 @@
 package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.Caller;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;

@@ -13,10 +13,8 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /// Requests a switchover or a failover.
 @Controller

@@ -2,7 +2,6 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -17,16 +16,14 @@ import io.tamada.core.port.ControlStore.ClusterReadResult;
 import io.tamada.core.port.PeerProbe;
 import io.tamada.core.switchover.SlotReadiness;
 import io.tamada.platform.runtime.IsoTimestamp;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// `/switchover` and `/failover`: writes the request, and waits for what comes of it. The deciding
 /// is done by the members themselves.

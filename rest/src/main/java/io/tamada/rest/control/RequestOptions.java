@@ -2,14 +2,11 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The fields of `/switchover`, `/failover` and `/restart` that Patroni does not have.
 public final class RequestOptions {

@@ -12,7 +12,6 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.Caller;
 import io.tamada.rest.api.RequiresAccess;
-
 import org.jspecify.annotations.Nullable;
 
 /// Restarts, reloads and reinitializes this member's PostgreSQL server.

@@ -2,7 +2,6 @@ package io.tamada.rest.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
@@ -15,16 +14,14 @@ import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.time.Durations;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Handles `/restart` and `/reinitialize`, the requests for this member's own server. The HA loop
 /// executes them, and the client of a restart waits for the result.

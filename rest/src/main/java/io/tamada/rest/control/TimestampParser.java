@@ -1,7 +1,5 @@
 package io.tamada.rest.control;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -12,6 +10,7 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A timestamp in an unambiguous form: the year first, then the month, the day and a time of day.
 /// This includes ISO 8601, with or without dashes and colons.

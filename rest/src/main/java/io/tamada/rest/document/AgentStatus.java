@@ -13,10 +13,8 @@ import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.Storage;
 import io.tamada.rest.health.HealthVerdict;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state of the agent that responds. Tamada adds it to Patroni's documents as `tamada`.
 ///

@@ -6,11 +6,9 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.rest.health.HealthVerdict;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The topology of the cluster, in the format of Patroni 4.
 ///

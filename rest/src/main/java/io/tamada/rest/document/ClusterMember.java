@@ -1,7 +1,6 @@
 package io.tamada.rest.document;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
@@ -10,10 +9,8 @@ import io.tamada.core.net.HostPort;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A member as it has published itself in etcd. The leader has no positions and no lags. Those of
 /// a standby are the text `unknown` if the standby has not published them.

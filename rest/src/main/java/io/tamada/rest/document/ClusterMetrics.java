@@ -6,12 +6,10 @@ import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.rest.MonitoringState.EventTotals;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The metrics with the labels `cluster` and `node`. The leader reports on every standby, because
 /// a failed standby cannot report on itself.

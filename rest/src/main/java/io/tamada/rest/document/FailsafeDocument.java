@@ -3,18 +3,15 @@ package io.tamada.rest.document;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The request of a leader that asks for an acknowledgement in failsafe mode, in Patroni's format.
 ///

@@ -4,10 +4,8 @@ import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.membership.MembershipStep;
 import io.tamada.core.membership.NodeRecord;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The nodes that share the managed etcd, as this node sees them.
 ///

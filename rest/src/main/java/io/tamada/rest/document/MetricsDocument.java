@@ -13,13 +13,11 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Lsn;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.health.HealthFacts.SyncRole;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The body of `GET /metrics`: all of Patroni's metrics, and Tamada's, which begin with `tamada_`.
 public final class MetricsDocument {

@@ -3,7 +3,6 @@ package io.tamada.rest.document;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.RejoinNote;
 import io.tamada.core.rejoin.ProgressWatch;
-
 import org.jspecify.annotations.Nullable;
 
 /// The progress of a member that is rejoining the cluster.

@@ -2,10 +2,8 @@ package io.tamada.rest.document;
 
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.wal.Lsn;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A replication slot of the local server.
 ///

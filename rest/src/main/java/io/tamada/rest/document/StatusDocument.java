@@ -7,7 +7,6 @@ import static io.tamada.rest.document.Fields.unlessEmpty;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.PendingRestart;
@@ -16,12 +15,10 @@ import io.tamada.core.wal.Lsn;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts.SyncRole;
 import io.tamada.rest.health.HealthVerdict;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The status of one member. It is the body of `/patroni` and of the health checks. Other members
 /// read it in a leader race, so it has Patroni's field names and types. A flag is either true or

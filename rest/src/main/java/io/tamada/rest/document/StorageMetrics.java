@@ -3,7 +3,6 @@ package io.tamada.rest.document;
 import io.micrometer.core.instrument.Tags;
 import io.tamada.core.postgres.Storage;
 import io.tamada.core.postgres.Storage.Space;
-
 import org.jspecify.annotations.Nullable;
 
 /// The metrics of the server's storage.

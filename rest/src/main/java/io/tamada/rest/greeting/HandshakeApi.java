@@ -2,17 +2,14 @@ package io.tamada.rest.greeting;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.port.TimeSource;
-
-import org.jspecify.annotations.Nullable;
-
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `GET /greeting`. Any client receives a challenge. A client that uses it to prove
 /// knowledge of the cluster secret receives the signed description of this node. A challenge is

@@ -5,12 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,7 @@ package io.tamada.rest.greeting;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.core.membership.Handshake;
-
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;

@@ -9,7 +9,6 @@ import io.tamada.rest.api.Problem;
 import io.tamada.rest.control.AccessControl;
 import io.tamada.rest.control.CommandResponse;
 import io.tamada.rest.control.RequestOrigin;
-
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

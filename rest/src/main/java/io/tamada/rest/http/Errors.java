@@ -2,7 +2,6 @@ package io.tamada.rest.http;
 
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -12,11 +12,9 @@ import io.tamada.rest.control.CommandResponse;
 import io.tamada.rest.control.MemberAddresses;
 import io.tamada.rest.document.ErrorDocument;
 import io.tamada.rest.document.FailsafeDocument;
-
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetAddress;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `POST /failsafe`, with which a leader that cannot reach etcd requests this member's
 /// acknowledgement. The acknowledgement is recorded in the shared failsafe state, and the HA loop

@@ -14,16 +14,13 @@ import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import io.tamada.rest.RestTls;
 import io.tamada.rest.tls.CipherList;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-
 import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The server side of TLS. A certificate, key or CA file that is renewed on disk takes effect for
 /// new connections shortly afterwards, without a restart or a reload.

@@ -30,17 +30,15 @@ import io.tamada.core.time.Monotonic;
 import io.tamada.rest.RestServerSettings;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.health.HealthCheck;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Handles the requests of one connection, one at a time, before Micronaut sees them. It answers
 /// health checks on the event loop, because load balancers send little else. It enforces TLS and

@@ -2,7 +2,6 @@ package io.tamada.rest.openapi;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.HealthPath;

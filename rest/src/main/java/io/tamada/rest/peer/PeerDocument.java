@@ -3,19 +3,16 @@ package io.tamada.rest.peer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the status document of another member, which may run Tamada or any version of Patroni.
 ///

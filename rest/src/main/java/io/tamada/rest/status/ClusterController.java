@@ -20,7 +20,6 @@ import io.tamada.rest.document.HistoryDocument;
 import io.tamada.rest.document.MembershipDocument;
 import io.tamada.rest.health.HealthVerdict;
 import io.tamada.rest.http.ReadApi;
-
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;

@@ -12,7 +12,6 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.greeting.HandshakeApi;
 import io.tamada.rest.http.ReadResponse;
-
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

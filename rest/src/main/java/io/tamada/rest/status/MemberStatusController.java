@@ -13,10 +13,8 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.document.StatusDocument;
 import io.tamada.rest.http.ReadApi;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the state of this member.
 @Controller

@@ -9,15 +9,13 @@ import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.http.RequestTarget;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 
 /// Two nodes recognise each other, and nobody else learns anything.
 class HandshakeTest {

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.comparison;
 
 import io.tamada.chaos.cluster.comparison.Expected.Against;
 import io.tamada.chaos.cluster.comparison.Expected.With;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

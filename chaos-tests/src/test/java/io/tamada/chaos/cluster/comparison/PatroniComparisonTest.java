@@ -7,10 +7,6 @@ import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Clusters;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +17,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The same requests and commands to a cluster of Patroni and to two of Tamada, one with
 /// `patronictl` and one with `tamada` as the operator's program, all at the same time.

@@ -9,14 +9,12 @@ import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.command.OperationDocument.OperationList;
 import io.tamada.features.operations.command.OperationDocument.StepDocument;
 import io.tamada.features.operations.model.OperationState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The findings of `tamada doctor` about durable operations.
 final class OperationChecks {

@@ -1,7 +1,6 @@
 package io.tamada.features.operations;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,9 +18,6 @@ import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.rest.api.ProblemException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -31,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the durable operations of the cluster in this agent, and gives the REST API and other
 /// features access to them.

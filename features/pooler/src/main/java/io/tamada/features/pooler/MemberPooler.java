@@ -1,16 +1,13 @@
 package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One pooler of a member, as its agent reports it.
 ///

@@ -1,7 +1,5 @@
 package io.tamada.features.pooler;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -15,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A client for PgBouncer's admin console. It connects through the Unix socket, where the user that
 /// runs PgBouncer needs no password. The JDBC driver cannot log in to the console.

@@ -2,9 +2,6 @@ package io.tamada.features.pooler;
 
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.platform.process.ShortCommand;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The installed PgBouncer binary and the capabilities of its release.
 ///

@@ -2,7 +2,6 @@ package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -14,11 +13,6 @@ import io.tamada.features.api.PlannedStopHook.PlannedStop;
 import io.tamada.postgres.pooler.LongTransactions;
 import io.tamada.postgres.pooler.PooledServer;
 import io.tamada.rest.control.JsonBody;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -28,6 +22,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Pauses the poolers of all members before this member's server is stopped, and reports afterwards
 /// what their clients have noticed.

@@ -2,11 +2,9 @@ package io.tamada.features.pooler;
 
 import io.tamada.features.api.Diagnosis;
 import io.tamada.postgres.settings.InstanceSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the state of each member's poolers, and the limits of their configuration.
 final class PoolerChecks {

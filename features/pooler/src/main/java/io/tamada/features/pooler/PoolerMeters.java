@@ -3,7 +3,6 @@ package io.tamada.features.pooler;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

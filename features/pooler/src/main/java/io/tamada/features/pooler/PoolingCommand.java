@@ -1,23 +1,16 @@
 package io.tamada.features.pooler;
 
 import io.tamada.command.CommandGroup;
-import io.tamada.command.HelpGroup;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.WatchOptions;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ClusterView;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +20,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Turns the poolers on or off, changes their sizes, and shows them.
 @HelpGroup(CommandGroup.CONFIGURE)

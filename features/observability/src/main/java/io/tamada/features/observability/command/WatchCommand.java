@@ -1,11 +1,11 @@
 package io.tamada.features.observability.command;
 
-import io.tamada.command.CommandGroup;
-import io.tamada.command.HelpGroup;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.Prompter;

@@ -1,10 +1,10 @@
 package io.tamada.features.observability.command;
 
-import io.tamada.command.CommandGroup;
-import io.tamada.command.HelpGroup;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;

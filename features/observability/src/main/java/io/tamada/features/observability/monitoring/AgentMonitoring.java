@@ -1,7 +1,6 @@
 package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -16,9 +15,6 @@ import io.tamada.features.observability.events.EventLog;
 import io.tamada.features.observability.monitoring.ClusterOverview.HealthSummary;
 import io.tamada.features.observability.monitoring.ClusterOverview.MemberOverview;
 import io.tamada.platform.http.WebRequests;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -27,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the data for the [ClusterOverview]. It queries etcd and the other members only while
 /// somebody requests the overview, and never makes a request wait for them.

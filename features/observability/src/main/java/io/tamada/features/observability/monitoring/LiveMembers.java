@@ -4,7 +4,6 @@ import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.http.WebRequests;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,11 @@
 package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.observability.monitoring.ClusterOverview.PoolerOverview;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

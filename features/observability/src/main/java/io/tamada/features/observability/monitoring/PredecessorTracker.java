@@ -10,7 +10,6 @@ import io.tamada.core.failover.LeaderChangeDetector;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.observability.events.ClusterEvent;
 import io.tamada.features.observability.events.EventLog;
-
 import org.jspecify.annotations.Nullable;
 
 /// Remembers the previous leader, and whether it stepped down as planned. The request for a

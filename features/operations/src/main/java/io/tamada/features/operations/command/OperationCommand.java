@@ -1,11 +1,11 @@
 package io.tamada.features.operations.command;
 
 import io.tamada.command.CommandGroup;
-import io.tamada.command.HelpGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.FormatOption;
+import io.tamada.command.HelpGroup;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.command.OutputFormat;
 import io.tamada.command.TimeOption;
@@ -13,19 +13,16 @@ import io.tamada.config.DcsSettings;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.StoredOperation;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// `tamada operation` and its subcommands.
 @HelpGroup(CommandGroup.MAINTAIN)

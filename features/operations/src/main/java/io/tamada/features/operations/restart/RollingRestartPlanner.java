@@ -1,7 +1,6 @@
 package io.tamada.features.operations.restart;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.RestartOrder;
 import io.tamada.core.cluster.ClusterConfig;
@@ -14,7 +13,6 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

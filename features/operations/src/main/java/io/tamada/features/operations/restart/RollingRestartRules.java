@@ -11,14 +11,12 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.StepCheck;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Decides what one step of a rolling restart does next. The decision is a pure function of the
 /// stored operation and a survey of the cluster, so any runner can take over at any time.
