@@ -1,25 +1,37 @@
 package io.tamada.core.postgres;
 
-/// What lies where the data directory should be.
+/// What the agent finds at the path of the data directory.
 public sealed interface DataDirectory {
 
-    /// Nothing is there, or an empty directory.
+    /// Describes the contents as a clause for a message.
+    default String description() {
+        return switch (this) {
+            case Empty _ -> "it is empty or does not exist";
+            case Unusable(String reason) -> reason;
+            case Interrupted(String operation) ->
+                    "it contains the result of an interrupted operation (" + operation + ")";
+            case Ready _ -> "it contains a PostgreSQL instance";
+        };
+    }
+
+    /// The directory is empty or does not exist.
     record Empty() implements DataDirectory {}
 
-    /// Something is there that we must not touch: files that are no PostgreSQL instance, a
-    /// foreign owner, an unreadable control file.
+    /// The agent must not touch the directory. For example, it is not a PostgreSQL instance,
+    // belongs
+    /// to another user, or has an unreadable control file.
     record Unusable(String reason) implements DataDirectory {}
 
-    /// A clone or a rewind was interrupted here. Never started, never electable; only a new clone
-    /// or rewind may continue. The mark is kept outside the directory.
+    /// A clone or a rewind was interrupted. The server is never started or elected, and only
+    // another
+    /// clone or rewind may continue. The marker is stored outside the directory.
     record Interrupted(String operation) implements DataDirectory {}
 
-    /// An instance.
+    /// The directory contains a PostgreSQL instance.
     ///
     /// @param standbySignal whether `standby.signal` is there.
     /// @param knownHere whether this agent, under this name, has run this very instance before:
-    ///     only then may a directory that says it is a standby be promoted when the store knows
-    ///     nothing.
+    ///     only then may a standby be promoted while etcd has no record of the cluster.
     /// @param backup whether it is a backup that has yet to recover, whatever else is known of
     ///     this place.
     /// @param unused whether initdb has made it here and no server has run on it since: nothing is
@@ -32,7 +44,7 @@ public sealed interface DataDirectory {
             boolean unused)
             implements DataDirectory {
 
-        /// One that is no backup.
+        /// Creates an instance that is not a backup.
         public Ready(ControlData control, boolean standbySignal, boolean knownHere) {
             this(control, standbySignal, knownHere, Backup.NONE);
         }
@@ -56,13 +68,13 @@ public sealed interface DataDirectory {
     /// What the files of a backup say of how it is to recover (PostgreSQL manual, "Recovering Using
     /// a Continuous Archive Backup").
     enum Backup {
-        /// It is none, or has recovered.
+        /// The instance is not a backup, or has completed its recovery.
         NONE,
-        /// By the WAL that came with it: there is a `backup_label` and nothing else.
+        /// It recovers with its own WAL: there is a `backup_label` and no recovery setting.
         PLAIN,
-        /// By all that the archive has.
+        /// It replays all WAL in the archive.
         FROM_ARCHIVE,
-        /// Up to a chosen point (`recovery_target...`): what came after it is not wanted.
+        /// It recovers to a chosen point (`recovery_target...`), and discards later changes.
         TO_TARGET
     }
 }

@@ -109,7 +109,8 @@ public final class BaseBackup {
         boolean ownRemains = state.hasOwnRemains(instance.settings().dataDirectory());
         if (!ownRemains && !(directory instanceof DataDirectory.Empty)) {
             if (existing == ExistingData.REFUSED || directory instanceof DataDirectory.Unusable) {
-                return new TaskResult.Failed("the data directory is not empty: " + directory);
+                return new TaskResult.Failed(
+                        "the data directory is not empty: " + directory.description());
             }
         }
         List<ReplicaMethod> methods = instance.configuration().replicaMethods();

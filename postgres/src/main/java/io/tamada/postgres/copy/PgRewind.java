@@ -98,7 +98,7 @@ public final class PgRewind {
         boolean continued = state.marked() == Mark.REWIND;
         if (!continued && !(directory instanceof DataDirectory.Ready)) {
             return new TaskResult.Failed(
-                    "there is no usable data directory to rewind: " + directory);
+                    "there is no usable data directory to rewind: " + directory.description());
         }
         Timeline timeline;
         switch (checkSource(operation)) {

@@ -38,7 +38,8 @@ public final class ScriptedCopy {
         StateDirectory state = instance.state();
         DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
         if (!state.hasOwnRemains(data) && !(directory instanceof DataDirectory.Empty)) {
-            return new TaskResult.Failed("the data directory is not empty: " + directory);
+            return new TaskResult.Failed(
+                    "the data directory is not empty: " + directory.description());
         }
         List<ReplicaMethod> methods =
                 instance.configuration().replicaMethods().stream()

@@ -44,7 +44,8 @@ public final class InitdbRun {
     public TaskResult run(RunningTask operation) throws IOException, InterruptedException {
         DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
         if (!(directory instanceof DataDirectory.Empty)) {
-            return new TaskResult.Failed("the data directory is not empty: " + directory);
+            return new TaskResult.Failed(
+                    "the data directory is not empty: " + directory.description());
         }
         StateDirectory state = instance.state();
         Path parent = Objects.requireNonNull(instance.settings().dataDirectory().getParent());

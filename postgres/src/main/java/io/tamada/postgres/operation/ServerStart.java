@@ -100,7 +100,8 @@ public final class ServerStart {
             DataDirectory directory = instance.directory().refresh(Freshness.EXACT);
             if (!(directory instanceof DataDirectory.Ready)) {
                 return new TaskResult.Failed(
-                        "there is no usable data directory to start PostgreSQL in: " + directory);
+                        "there is no usable data directory to start PostgreSQL in: "
+                                + directory.description());
             }
             operation.progress("waiting for the processes of the previous server to exit");
             OrphanedProcesses.end(instance.processes(), operation::isCancelled);
