@@ -173,6 +173,6 @@ class PrivilegesTest {
         Path data = Files.createDirectory(place.resolve("data"));
         Files.setAttribute(data, "unix:uid", 54_321);
 
-        assertThat(probe(data)).startsWith("refused ").contains("unknown user id 54321");
+        assertThat(probe(data)).startsWith("refused ").contains("unknown user ID 54321");
     }
 }
