@@ -95,11 +95,14 @@ final class StartLog {
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             long length = in.length();
             // A file that has become shorter was rotated, so all of it is new.
-            long from = Math.max(length < offset ? 0 : offset, length - MAX_BYTES);
+            long start = length < offset ? 0 : offset;
+            long from = Math.max(start, length - MAX_BYTES);
             byte[] bytes = new byte[(int) (length - from)];
             in.seek(from);
             in.readFully(bytes);
-            return new String(bytes, StandardCharsets.UTF_8);
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            // A line that is cut off has lost its level, and would be taken for an error.
+            return from == start ? text : text.substring(text.indexOf('\n') + 1);
         }
     }
 

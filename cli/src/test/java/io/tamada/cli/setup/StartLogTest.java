@@ -41,6 +41,19 @@ class StartLogTest {
     }
 
     @Test
+    void aLineThatIsCutOffInALongLogIsNotAnError() throws IOException {
+        Path log = root.resolve("patroni.log");
+        StartLog start = new StartLog(null, List.of(log));
+        Files.writeString(log, "INFO: " + "x".repeat(300_000) + "\nERROR: no space left\n");
+
+        assertThat(start.report().lines())
+                .containsExactly(
+                        "The latest warnings and errors of the agent:",
+                        "  ERROR: no space left",
+                        "Full log: " + log);
+    }
+
+    @Test
     void saysSoIfNothingWasLogged() throws IOException {
         Path log = root.resolve("patroni.log");
 
