@@ -201,7 +201,7 @@ final class MemberRemoval {
         } else {
             out.accept(name + " has been removed from the cluster. " + slotResult(name));
         }
-        new VoteSettling(settings, out).afterNodeChange();
+        boolean _ = new VoteSettling(settings, out).afterNodeChange();
     }
 
     private boolean areRemoved(List<NodeRecord> removed, EtcdConnection etcd) {

@@ -32,10 +32,16 @@ public final class VoteSettling {
         this.out = out;
     }
 
-    public void afterNodeChange() {
-        EtcdMembership etcd = await(/* onlyTwoNodes= */ false);
+    /// The membership as it was last read, which is null if it could not be read.
+    private record VoteWaitResult(@Nullable EtcdMembership etcd, boolean timedOut) {}
+
+    /// @return whether the votes are known to be distributed. The result is false if the membership
+    ///     cannot be read, if a node is unreachable, or if the wait has timed out.
+    public boolean afterNodeChange() {
+        VoteWaitResult result = await(/* onlyTwoNodes= */ false);
+        EtcdMembership etcd = result.etcd();
         if (etcd == null || etcd.nodes().isEmpty()) {
-            return;
+            return false;
         }
         EtcdVotes votes = EtcdVotes.of(etcd);
         if (!votes.unreachable().isEmpty()) {
@@ -47,14 +53,15 @@ public final class VoteSettling {
         } else if (etcd.candidates() > 1) {
             out.accept(votes.text() + ".");
         }
+        return !result.timedOut() && votes.unreachable().isEmpty();
     }
 
     /// In a cluster of two nodes the only vote follows the primary.
     public void afterLeaderChange() {
-        EtcdMembership _ = await(/* onlyTwoNodes= */ true);
+        VoteWaitResult _ = await(/* onlyTwoNodes= */ true);
     }
 
-    private @Nullable EtcdMembership await(boolean onlyTwoNodes) {
+    private VoteWaitResult await(boolean onlyTwoNodes) {
         long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
         try (EtcdConnection connection =
                 EtcdConnection.open(SettingsMapping.etcd(settings.etcd3()))) {
@@ -63,19 +70,19 @@ public final class VoteSettling {
                     || etcd.nodes().isEmpty()
                     || (onlyTwoNodes && etcd.candidates() != 2)
                     || !etcd.unreachableNodes().isEmpty()) {
-                return etcd;
+                return new VoteWaitResult(etcd, /* timedOut= */ false);
             }
             while (etcd == null || !etcd.isSettled(leader(connection))) {
                 if (System.nanoTime() - deadline > 0
                         || !WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
                     out.accept("The etcd votes are still changing; see: tamada membership");
-                    break;
+                    return new VoteWaitResult(etcd, /* timedOut= */ true);
                 }
                 etcd = EtcdMembershipReader.read(connection, settings);
             }
-            return etcd;
+            return new VoteWaitResult(etcd, /* timedOut= */ false);
         } catch (IllegalArgumentException unusable) {
-            return null;
+            return new VoteWaitResult(null, /* timedOut= */ false);
         }
     }
 

@@ -10,6 +10,7 @@ import io.tamada.command.ShellWord;
 import io.tamada.command.Systemctl;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.NodeDirectory;
 import io.tamada.core.member.Member;
 import io.tamada.platform.process.ShortCommand;
@@ -87,15 +88,28 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
     }
 
     private void showReady(DcsOptions file, Duration took) throws CommandException {
-        List<String> notes = new ArrayList<>();
-        if (!plan.isFirst() && plan.etcd().isEmpty()) {
-            progress.begin("Checking the etcd membership");
-            new VoteSettling(file.settings(), notes::add).afterNodeChange();
-            progress.done();
-        }
+        List<String> notes =
+                !plan.isFirst() && plan.etcd().isEmpty()
+                        ? checkMembership(file.settings(), progress)
+                        : List.of();
         progress.message("");
         progress.message("%s is ready after %d s.".formatted(plan.name(), took.toSeconds()));
         notes.forEach(progress::message);
+    }
+
+    /// Waits until the etcd votes are distributed, and returns the notes for the operator.
+    static List<String> checkMembership(DcsSettings settings, ProgressList progress) {
+        List<String> notes = new ArrayList<>();
+        progress.begin("Checking the etcd membership");
+        if (new VoteSettling(settings, notes::add).afterNodeChange()) {
+            progress.done();
+        } else {
+            progress.end("incomplete");
+            if (notes.isEmpty()) {
+                notes.add("The etcd membership could not be read; see: tamada membership");
+            }
+        }
+        return notes;
     }
 
     private void showHowToStop(@Nullable Tool background) throws IOException {
