@@ -41,7 +41,7 @@ public enum RuleId {
 
     // B4: The cluster or this member's data does not exist yet.
     BOOTSTRAP_CLAIM("B410", "the cluster is not initialized; claiming the right to bootstrap it"),
-    BOOTSTRAP_INITDB("B420", "bootstrapping the cluster with initdb"),
+    BOOTSTRAP_INITDB("B420", "creating the first data directory of the cluster"),
     BOOTSTRAP_FAILED("B430", "bootstrap of the cluster failed"),
     BOOTSTRAP_TAKE_LEASE("B440", "acquiring the leader lock of the new cluster"),
     BOOTSTRAP_START("B445", "starting the first primary of the cluster"),

@@ -295,9 +295,10 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
                     new Notice(
                             NoticeReason.LEFT_BEHIND,
                             ("%s was at %s and does not exist on this server;"
-                                                    + " resynchronize its consumer, then create the")
+                                                    + " stop its consumer, create the")
                                             .formatted(name, runMode.position())
-                                    + " slot manually, or remove it from 'slots' and add it again"));
+                                    + " slot manually or remove it from 'slots' and add it again,"
+                                    + " then resynchronize the consumer"));
         }
     }
 
