@@ -147,7 +147,7 @@ final class BootstrapRules {
                     seen,
                     RuleId.CLUSTER_RECORDED,
                     ("it is not known whether %s still has data; to create a new cluster"
-                                    + " anyway, remove DATA_DIR.tamada")
+                                    + " anyway, remove DATA_DIR.tamada/cluster.json")
                             .formatted(String.join(", ", silent)));
         }
         if (seen.self().tags().neverLeads()) {

@@ -432,7 +432,7 @@ final class LeaderlessRules {
                 ? null
                 : ("the data directory is a restored backup, and it is not known whether"
                                 + " %s still has newer data; to create a new cluster from the backup,"
-                                + " remove DATA_DIR.tamada")
+                                + " remove DATA_DIR.tamada/cluster.json")
                         .formatted(String.join(", ", silent));
     }
 

@@ -70,6 +70,9 @@ public final class PgRewind {
     /// pg_rewind prints this and succeeds if the target has not diverged from the source.
     private static final String NOTHING_TO_DO = "no rewind required";
 
+    private static final String RECLONE_ADVICE =
+            "move the data directory away, so that the agent clones it again";
+
     private static final int FIRST_WITH_CONFIG_FILE_OPTION = 15;
 
     private final InstanceParts instance;
@@ -166,9 +169,8 @@ public final class PgRewind {
                             + " changed files; against "
                             + source
                             + " pg_rewind finds nothing to do, so the data directory"
-                            + " would stay inconsistent: the member must"
-                            + " be re-cloned with tamada reinit --member "
-                            + instance.settings().memberName());
+                            + " would stay inconsistent; "
+                            + RECLONE_ADVICE);
         }
         return done();
     }
@@ -250,9 +252,8 @@ public final class PgRewind {
             return new TaskResult.Failed(
                     "an earlier pg_rewind was interrupted before it had flushed its changes"
                             + " to disk, and since then the machine has rebooted or the timeline has"
-                            + " changed: the member must"
-                            + " be re-cloned with tamada reinit --member "
-                            + instance.settings().memberName());
+                            + " changed; "
+                            + RECLONE_ADVICE);
         }
         operation.progress("flushing the changes of an earlier pg_rewind to disk");
         Tool.ToolResult flushed = operation.finish(flush(), LIMIT);

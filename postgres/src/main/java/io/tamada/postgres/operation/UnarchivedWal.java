@@ -211,7 +211,9 @@ public final class UnarchivedWal implements AutoCloseable {
         }
         instance.state().owesWal(owed);
         if (owed.isEmpty()) {
-            LOG.info("All WAL files that the former primary had left are archived");
+            if (failure == null) {
+                LOG.info("All WAL files that the former primary had left are archived");
+            }
             settled.run();
         }
     }
