@@ -83,7 +83,7 @@ class LogJournalTest {
         assertThat(lines)
                 .filteredOn(line -> line.startsWith("WARN "))
                 .containsExactly(
-                        "WARN still the case after 10 s: no leader, but we may not lead: it lacks data [E730]");
+                        "WARN still the case after 10 s: no leader, but this member is not eligible: it lacks data [E730]");
     }
 
     @Test

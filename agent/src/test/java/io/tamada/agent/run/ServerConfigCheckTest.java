@@ -171,8 +171,8 @@ class ServerConfigCheckTest {
                         + "|standby_cluster is {\"hots\":\"a\"}, expected an object with host, port"
                         + " or restore_command",
                 "{\"slots\":{\"a b\":{\"type\":\"physical\"}}}"
-                        + "|slots.a b is {\"type\":\"physical\"}, expected a name of up to 63 lower"
-                        + " case letters, digits and underscores",
+                        + "|slots.a b is {\"type\":\"physical\"}, expected a name of up to 63"
+                        + " lowercase letters, digits and underscores",
             })
     void aSettingThatWouldNotBeUsedAsItIsWrittenIsAMistake(String json, String error)
             throws Exception {

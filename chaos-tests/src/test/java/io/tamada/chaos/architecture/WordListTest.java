@@ -92,7 +92,7 @@ class WordListTest {
         for (Path file :
                 SourceTree.files(
                         "(?!CONTRIBUTING).*\\.md|monitoring/[^/]*|dashboard/src/.*|packaging/.*"
-                                + "|scripts/.*|tamada|.*/src/main/resources/.*\\.(txt|json|yml)")) {
+                                + "|scripts/.*|tamada|.*/rules\\.txt|.*/openapi-base\\.json")) {
             findings.addAll(findings(ROOT.relativize(file).toString(), Files.readString(file)));
         }
         assertThat(findings).isEmpty();

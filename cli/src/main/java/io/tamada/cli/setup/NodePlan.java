@@ -69,13 +69,13 @@ record NodePlan(
 
     /// Returns the value of `--synchronous` that describes a running cluster.
     static NewCluster.SyncPreset synchronousOf(ClusterConfig config) {
+        if (config.synchronous().isOn() && config.synchronous().strict()) {
+            return NewCluster.SyncPreset.STRICT;
+        }
         return switch (config.synchronous().mode()) {
             case OFF -> NewCluster.SyncPreset.OFF;
             case QUORUM -> NewCluster.SyncPreset.QUORUM;
-            case ON ->
-                    config.synchronous().strict()
-                            ? NewCluster.SyncPreset.STRICT
-                            : NewCluster.SyncPreset.ON;
+            case ON -> NewCluster.SyncPreset.ON;
         };
     }
 }
