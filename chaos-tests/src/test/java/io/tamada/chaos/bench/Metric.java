@@ -4,19 +4,20 @@ package io.tamada.chaos.bench;
 ///
 /// @see Bench
 enum Metric {
-    BOOTSTRAP("three nodes from nothing to all streaming", "s", Better.LESS, "<= 8"),
-    PRIMARY_REQUESTS("`/primary`, 16 connections", "requests/s", Better.MORE, ">= 10 x"),
-    MEMORY("memory of the idle leader's agent (PSS)", "MiB", Better.LESS, "<= 95"),
-    FIRST_ANSWER("start of an agent to its first REST answer", "s", Better.LESS, "<= 1"),
+    BOOTSTRAP("bootstrap of three nodes", "s", Better.LESS, "<= 8"),
+    PRIMARY_REQUESTS("health checks (`/primary`)", "requests/s", Better.MORE, ">= 10 x"),
+    MEMORY("memory of the idle leader's agent", "MiB", Better.LESS, "<= 95"),
+    FIRST_ANSWER("agent start to first REST response", "s", Better.LESS, "<= 1"),
     IDLE_PROCESSOR("processor time of an idle agent and its guard", "s/min", Better.LESS, "<= 0.2"),
-    IDLE_REQUESTS("calls to etcd of an idle agent", "1/min", Better.LESS, "<= 15"),
-    SWITCHOVER("switchover, last write to first write", "s", Better.LESS, "<= 0.2"),
-    SYNCHRONOUS_DEATH("postmaster killed to writable, synchronous", "s", Better.LESS, "<= 0.3"),
-    SYNCHRONOUS_COST("what synchronous replication adds to a commit", "ms", Better.LESS, "< 10"),
-    IN_PLACE("postmaster killed to writable in place", "s", Better.LESS, "<= 1.5"),
-    HANDOVER("SIGTERM of the leader to writable elsewhere", "s", Better.LESS, ""),
-    FAILOVER("primary's node killed to writable elsewhere", "s", Better.LESS, ""),
-    REJOIN("start of its agent to streaming again, by pg_rewind", "s", Better.LESS, "");
+    IDLE_REQUESTS("etcd requests of an idle agent", "per minute", Better.LESS, "<= 15"),
+    SWITCHOVER("write outage in a switchover", "s", Better.LESS, "<= 0.2"),
+    SYNCHRONOUS_DEATH(
+            "write outage after a postmaster crash, synchronous mode", "s", Better.LESS, "<= 0.3"),
+    SYNCHRONOUS_COST("commit latency added by synchronous replication", "ms", Better.LESS, "< 10"),
+    IN_PLACE("write outage after a postmaster crash, restart in place", "s", Better.LESS, "<= 1.5"),
+    HANDOVER("write outage after SIGTERM to the leader's agent", "s", Better.LESS, ""),
+    FAILOVER("write outage after the primary's node is killed", "s", Better.LESS, ""),
+    REJOIN("rejoin of that node with `pg_rewind`", "s", Better.LESS, "");
 
     enum Better {
         LESS,
