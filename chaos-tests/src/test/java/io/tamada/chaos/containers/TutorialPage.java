@@ -26,10 +26,12 @@ final class TutorialPage {
                     "(?ms)^```console\n(?<block>.*?)^```$|^<!-- power (?<power>on|off) (?<machine>\\w+) -->$");
     private static final Pattern COMMAND = Pattern.compile("(all|db\\d)# (.*)");
 
-    /// Numbers differ between runs, except in names such as `db2`. So does the width of a table.
-    private static final Pattern NUMBER = Pattern.compile("(?<![A-Za-z])\\d+([.:]\\d+)*");
+    /// Times, WAL positions and other numbers differ between runs, but names such as `db2` do not.
+    private static final Pattern NUMBER = Pattern.compile("(?<!\\w)\\d+(/[0-9A-F]+|([-T.:]\\d+)*)");
 
-    private static final Pattern TABLE_BORDER = Pattern.compile("-{2,}");
+    /// The borders of a table depend on the width of its values.
+    private static final Pattern TABLE_BORDER = Pattern.compile("[-+]{2,}");
+
     private static final Pattern WHITESPACE = Pattern.compile("\\s+");
     private static final String OMISSION = "...";
 

@@ -41,5 +41,11 @@ class TutorialPageTest {
         assertThat(TutorialPage.matches(shown, "+--+\n|db3| 12.25 s |\nmore\ndone\n")).isFalse();
         assertThat(TutorialPage.matches(shown, "+--+\n|db2| 1 s |\ndone\nerror\n")).isFalse();
         assertThat(TutorialPage.matches(List.of(), "a warning")).isFalse();
+        assertThat(TutorialPage.matches(List.of("E710"), "E720")).isFalse();
+        assertThat(
+                        TutorialPage.matches(
+                                List.of("2026-01-02T09:00:00.1Z 0/5000060"),
+                                "2027-11-12T23:59:59.123Z 0/A0B"))
+                .isTrue();
     }
 }

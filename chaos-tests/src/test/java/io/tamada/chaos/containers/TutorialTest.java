@@ -46,7 +46,8 @@ class TutorialTest {
     void everyCommandPrintsWhatThePageShows() throws IOException {
         List<TutorialStep> steps = TutorialPage.steps(Files.readString(PAGE));
         assertThat(steps).contains(new TutorialStep.Power("db1", false));
-        all = machines.boot(3, "");
+        // With this package, Debian starts the services that it installs, as on a real machine.
+        all = machines.boot(3, "systemd-sysv");
         Path deb = BareMachine.shipped("*.deb");
         all.forEach(machine -> machine.copy(deb, "/root/" + deb.getFileName()));
         String[] addresses = all.stream().map(BareMachine::address).toArray(String[]::new);
