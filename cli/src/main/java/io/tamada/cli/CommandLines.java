@@ -38,7 +38,6 @@ import io.tamada.features.api.InstalledFeatures;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -137,9 +136,6 @@ public final class CommandLines {
         line.setExecutionStrategy(
                 given -> {
                     refuseEmpty(given);
-                    for (ParseResult one = given; one != null; one = one.subcommand()) {
-                        MemberArgumentAlias.apply(one);
-                    }
                     return new CommandLine.RunLast().execute(given);
                 });
         return line;
@@ -152,7 +148,6 @@ public final class CommandLines {
             spec.mixinStandardHelpOptions(true);
         }
         spec.version("tamada " + Version.text());
-        MemberArgumentAlias.addTo(spec);
         command.getSubcommands().values().forEach(CommandLines::addStandardOptions);
     }
 
@@ -236,30 +231,5 @@ public final class CommandLines {
             return CommandLine.ExitCode.USAGE;
         }
         return line.execute(arguments);
-    }
-
-    /// Returns the help of every command, from which `packaging/manual` makes the man page. The
-    /// heading of a group starts with `# `, and that of a command with `## `.
-    static String helpPages() {
-        StringBuilder pages = new StringBuilder();
-        groups(all())
-                .forEach(
-                        (group, commands) -> {
-                            pages.append("# ")
-                                    .append(group.heading().toUpperCase(Locale.ROOT))
-                                    .append('\n');
-                            commands.stream()
-                                    .flatMap(command -> withSubcommands(command).stream())
-                                    .map(CommandLines::helpPage)
-                                    .forEach(pages::append);
-                        });
-        return pages.toString();
-    }
-
-    private static String helpPage(CommandLine command) {
-        return "## %s\n%s"
-                .formatted(
-                        command.getCommandSpec().qualifiedName(),
-                        command.getUsageMessage(CommandLine.Help.Ansi.OFF));
     }
 }

@@ -29,7 +29,7 @@ public final class Main {
             return NodeProcess.run(System.getenv(), Wiring::run);
         }
         if (arguments.length == 1 && arguments[0].equals("help-pages")) {
-            System.out.print(CommandLines.helpPages());
+            System.out.print(HelpPages.text());
             return 0;
         }
         return CommandLines.run(arguments);

@@ -146,7 +146,7 @@ class CommandHelpTest {
 
     @Test
     void theManPageHasEveryGroupAndEveryCommand() {
-        assertThat(CommandLines.helpPages().lines())
+        assertThat(HelpPages.text().lines())
                 .contains("# SET UP A CLUSTER", "# OTHER COMMANDS", "## tamada operation show")
                 .containsAll(commands().map(command -> "## " + command.getName()).toList());
     }

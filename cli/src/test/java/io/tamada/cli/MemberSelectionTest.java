@@ -149,6 +149,23 @@ class MemberSelectionTest {
         assertThat(CHANGED).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "why --member db9 | 1 | db9 is not a member of main",
+                "events --member db9 | 0 | db9 is not a running member of main",
+                "leave --member db1 | 1 | db1",
+                "leave db2 --member db3 | 2 | found both the option and an argument",
+                "leave --member db2 --member db3 | 2 | should be specified only once",
+                "leave --member= | 2 | --member: found nothing"
+            })
+    void theOptionStandsForTheArgumentOfCommandsWithoutAClusterName(
+            String line, int code, String message) throws IOException {
+        assertThat(tamada(line)).as(output.toString()).isEqualTo(code);
+        assertThat(output.toString()).contains(message);
+    }
+
     @Test
     void anUnknownClusterGetsNoHintAboutMembers() throws IOException {
         assertThat(tamada("restart shop --force")).isEqualTo(1);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/// The `--member` option of the commands whose first argument is the cluster. It selects members
-/// without the name of the cluster, which a member's name as an argument would have to follow.
+/// The `--member` option of the commands that take several members. It selects members without the
+/// name of the cluster, which most of these commands expect as their first argument.
 public final class MemberOption {
 
     public static final String NAME = "--member";
@@ -15,9 +15,12 @@ public final class MemberOption {
     @Option(
             names = {"-m", NAME},
             paramLabel = "MEMBER",
-            description =
-                    "Select this member, without having to name the cluster. Repeat the option to select several members.")
+            description = "Select this member. Repeat the option to select several members.")
     private List<String> names = new ArrayList<>();
+
+    public List<String> names() {
+        return List.copyOf(names);
+    }
 
     public boolean isGiven() {
         return !names.isEmpty();

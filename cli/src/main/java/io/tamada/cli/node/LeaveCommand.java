@@ -3,8 +3,10 @@ package io.tamada.cli.node;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.ExitCodes;
+import io.tamada.command.SingleMemberOption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Removes a node from its cluster permanently.
@@ -27,10 +29,13 @@ public final class LeaveCommand extends DcsCommand {
             arity = "0..1",
             paramLabel = "NAME",
             description = "Name of a member that is stopped or lost. Default: this node.")
-    private @Nullable String name;
+    private @Nullable String argument;
+
+    @Mixin private SingleMemberOption memberOption = new SingleMemberOption();
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
+        String name = memberOption.selected(argument);
         if (name == null) {
             new LocalDeparture(store.agent(), this::printMessage).run();
         } else if (name.isBlank() || name.length() > NAME_LIMIT) {

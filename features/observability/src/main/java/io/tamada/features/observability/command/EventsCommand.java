@@ -8,6 +8,7 @@ import io.tamada.command.FormatOption;
 import io.tamada.command.HelpGroup;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
+import io.tamada.command.MemberOption;
 import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.OutputFormat;
 import io.tamada.config.AgentSettings;
@@ -54,6 +55,8 @@ public final class EventsCommand extends DcsCommand {
             description = "Members whose entries or events are shown. Default: all members.")
     private List<String> names = new ArrayList<>();
 
+    @Mixin private MemberOption memberOption = new MemberOption();
+
     @Option(
             names = {"-n", "--lines"},
             paramLabel = "N",
@@ -82,6 +85,7 @@ public final class EventsCommand extends DcsCommand {
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
+        names.addAll(memberOption.names());
         if (lines < 1) {
             throw new DcsOptions.CommandException(
                     ExitCodes.BAD_CONFIGURATION,

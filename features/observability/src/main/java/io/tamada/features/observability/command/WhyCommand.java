@@ -10,12 +10,11 @@ import io.tamada.command.LeaderHistory;
 import io.tamada.command.MemberApi;
 import io.tamada.command.MembersWithoutDcs;
 import io.tamada.command.PatroniMember;
+import io.tamada.command.SingleMemberOption;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.decision.RuleId;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.member.Member;
-import io.tamada.core.membership.MembershipRule;
 import io.tamada.features.observability.journal.Journal;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Implements `tamada why`, which explains why a member is the leader, why the leader last changed,
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "The output also shows whether each other member is eligible for promotion, and lists recent incidents."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tamada why", "  tamada why db2", "  tamada why --rules"})
+        footer = {"  tamada why", "  tamada why db2"})
 public final class WhyCommand extends DcsCommand {
 
     @Parameters(
@@ -45,17 +44,11 @@ public final class WhyCommand extends DcsCommand {
             description = "Member to explain. Default: the whole cluster.")
     private @Nullable String name;
 
-    @Option(
-            names = "--rules",
-            description = "List the codes of all rules and their meanings. No cluster is needed.")
-    private boolean listsRules;
+    @Mixin private SingleMemberOption memberOption = new SingleMemberOption();
 
     @Override
     public void run(DcsOptions store) throws DcsOptions.CommandException {
-        if (listsRules) {
-            print(rules());
-            return;
-        }
+        name = memberOption.selected(name);
         DcsSettings settings = store.settings();
         String scope = DcsOptions.scope(null, settings);
         MemberApi api = new MemberApi(settings);
@@ -86,17 +79,6 @@ public final class WhyCommand extends DcsCommand {
                             answers.unreachable,
                             /* withoutEtcd= */ true));
         }
-    }
-
-    static String rules() {
-        StringBuilder text = new StringBuilder();
-        for (RuleId rule : RuleId.values()) {
-            text.append("%-5s  %s\n".formatted(rule.code(), rule.message()));
-        }
-        for (MembershipRule rule : MembershipRule.values()) {
-            text.append("%-5s  %s\n".formatted(rule.code(), rule.message()));
-        }
-        return text.toString();
     }
 
     private void explain(MemberApi api, WhyText why) throws DcsOptions.CommandException {

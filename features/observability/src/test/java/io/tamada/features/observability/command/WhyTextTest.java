@@ -9,7 +9,6 @@ import io.tamada.command.PatroniMember;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Departures;
 import io.tamada.core.cluster.LeaderTerm;
-import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.TermCauses;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
@@ -188,12 +187,6 @@ class WhyTextTest {
 
         assertThat(why(ClusterViews.view("b", B), term("a", 0).withEnded(fenced)))
                 .contains("Its term ended at T2: the guard stopped PostgreSQL\n");
-    }
-
-    @Test
-    void theRulesCanBeListedWithoutTheManual() {
-        assertThat(WhyCommand.rules())
-                .contains("\nE730   " + RuleId.RACE_NOT_OURS.message() + "\n", "\nD550   ");
     }
 
     @Test
