@@ -33,7 +33,7 @@ final class TutorialPage {
     private static final Pattern TABLE_BORDER = Pattern.compile("[-+]{2,}");
 
     private static final Pattern WHITESPACE = Pattern.compile("\\s+");
-    private static final String OMISSION = "...";
+    private static final String OMISSION = "[...]";
 
     private TutorialPage() {}
 
@@ -70,7 +70,7 @@ final class TutorialPage {
         return commands;
     }
 
-    /// Whether the actual output is what the page shows. In the page, `...` stands for any text.
+    /// Whether the actual output is what the page shows. In the page, `[...]` stands for any text.
     static boolean matches(List<String> shown, String actual) {
         String expected = Pattern.quote(normalize(String.join("\n", shown)));
         return normalize(actual).matches(expected.replace(OMISSION, "\\E.*\\Q"));

@@ -36,7 +36,7 @@ class TutorialPageTest {
 
     @Test
     void onlyNumbersWidthsAndOmissionsMayDiffer() {
-        List<String> shown = List.of("+----+", "| db2 | 1.5 s |", "...", "done");
+        List<String> shown = List.of("+----+", "| db2 | 1.5 s |", "[...]", "done");
         assertThat(TutorialPage.matches(shown, "+--+\n|db2| 12.25 s |\nmore\ndone\n")).isTrue();
         assertThat(TutorialPage.matches(shown, "+--+\n|db3| 12.25 s |\nmore\ndone\n")).isFalse();
         assertThat(TutorialPage.matches(shown, "+--+\n|db2| 1 s |\ndone\nerror\n")).isFalse();
