@@ -250,9 +250,10 @@ final class SynchronousRules {
         List<String> equals = alone ? equals(seen, view, status) : List.of();
         String only =
                 alone && equals.isEmpty()
-                        ? "; no other member is known to have every acknowledged commit, so that none"
-                                + " but this one may lead (etcd key 'sync'): let the script agree, or"
-                                + " give up what another one lacks, tamada failover --candidate NAME"
+                        ? "; no other member is known to have every acknowledged commit, so only this"
+                                + " member is eligible (etcd key 'sync'); make the pre_promote script"
+                                + " succeed, or accept the loss of commits and run: tamada failover"
+                                + " --candidate NAME"
                         : "";
         return new Decision(
                         RuleId.LEADER_CANNOT_PROMOTE,

@@ -82,7 +82,7 @@ public final class SwitchoverCheck {
     }
 
     private static @Nullable String mayNotLead(@Nullable String reason) {
-        return reason == null ? null : "may not lead: " + reason;
+        return reason == null ? null : "is not eligible: " + reason;
     }
 
     /// The members that the request could make the leader, judged by their records alone.

@@ -196,7 +196,7 @@ class SwitchoverRulesTest {
         PeerReport barred =
                 new PeerReport.Answered(
                         B, false, timeline(1), lsn(5000), tags("nofailover", true), false);
-        assertThat(asked(null).peers(barred).decide().because()).contains("b may not lead");
+        assertThat(asked(null).peers(barred).decide().because()).contains("b is not eligible");
         assertThat(asked(null).failover(request("a", null)).peers(barred, standbyPeer(C, 5000)))
                 .extracting(scene -> scene.decide().rule())
                 .isEqualTo(RuleId.SWITCHOVER_PREPARES);

@@ -159,7 +159,7 @@ public final class PeerRound {
             prepared = new CachedTlsContext(stamps, context);
             return context;
         } catch (TlsFileException | GeneralSecurityException unusable) {
-            LOG.warn("peers cannot be asked over TLS: {}", unusable.getMessage());
+            LOG.warn("Cannot use TLS for requests to other members: {}", unusable.getMessage());
             return null;
         }
     }
