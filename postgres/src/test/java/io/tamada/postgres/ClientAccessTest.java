@@ -135,11 +135,14 @@ class ClientAccessTest {
                             if (seen.status() != null) {
                                 takeEverySlot(b, clients);
                             }
-                            return seen.status() == null && isServing(b);
+                            // An election must not get the old position. This is checked in the
+                            // same wait, because the agent can reconnect to the slot that its own
+                            // terminated backend frees.
+                            return seen.status() == null
+                                    && isServing(b)
+                                    && Objects.requireNonNull(b.probeResults.latest()).status()
+                                            == null;
                         });
-                assertThat(Objects.requireNonNull(b.probeResults.latest()).status())
-                        .as("no old position for an election")
-                        .isNull();
             } finally {
                 for (Connection client : clients) {
                     client.close();

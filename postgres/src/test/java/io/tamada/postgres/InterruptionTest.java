@@ -183,7 +183,7 @@ class InterruptionTest {
 
             for (int attempt = 1; attempt <= 2; attempt++) {
                 assertThat(b.fail(new PostgresCommand.Rewind(a.name, a.upstream())))
-                        .contains("must be re-cloned");
+                        .contains("move the data directory away");
                 assertThat(b.control.observe().directory())
                         .isEqualTo(new DataDirectory.Interrupted("rewind"));
             }
