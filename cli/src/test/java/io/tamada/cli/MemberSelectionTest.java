@@ -153,6 +153,8 @@ class MemberSelectionTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "list db2 | 0 | db2 is a member of cluster main",
+                "status | 0 | Cluster: main",
                 "why --member db9 | 1 | db9 is not a member of main",
                 "events --member db9 | 0 | db9 is not a running member of main",
                 "leave --member db1 | 1 | db1",
@@ -160,8 +162,8 @@ class MemberSelectionTest {
                 "leave --member db2 --member db3 | 2 | should be specified only once",
                 "leave --member= | 2 | --member: found nothing"
             })
-    void theOptionStandsForTheArgumentOfCommandsWithoutAClusterName(
-            String line, int code, String message) throws IOException {
+    void otherCommandsRecognizeTheNameOfAMember(String line, int code, String message)
+            throws IOException {
         assertThat(tamada(line)).as(output.toString()).isEqualTo(code);
         assertThat(output.toString()).contains(message);
     }

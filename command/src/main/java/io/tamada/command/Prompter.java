@@ -70,7 +70,7 @@ public final class Prompter {
                 case "n", "no", "" -> {
                     return false;
                 }
-                default -> show("Error: invalid input\n");
+                default -> show("Error: invalid input; answer y or n\n");
             }
         }
     }

@@ -25,7 +25,7 @@ class PrompterTest {
         assertThat(dialogue.confirm("Sure?")).isTrue();
         assertThat(shown)
                 .hasToString(
-                        "Apply these changes? [y/N]: Sure? [y/N]: Error: invalid input\n"
+                        "Apply these changes? [y/N]: Sure? [y/N]: Error: invalid input; answer y or n\n"
                                 + "Sure? [y/N]: ");
     }
 

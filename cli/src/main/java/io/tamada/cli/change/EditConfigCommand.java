@@ -57,7 +57,7 @@ public final class EditConfigCommand extends DcsCommand {
             names = {"-s", "--set"},
             paramLabel = "PATH=VALUE",
             description =
-                    "Set one value, such as ttl=20. An empty value or null removes the setting. The option can be repeated.")
+                    "Set one setting of Tamada, such as ttl=20; for a PostgreSQL parameter, use -p. An empty value or null removes the setting. The option can be repeated.")
     private List<String> pairs = new ArrayList<>();
 
     @Option(

@@ -93,7 +93,7 @@ record ClosingText(
                         .map(HostPort::toString)
                         .distinct()
                         .collect(Collectors.joining(","));
-        return "postgresql://%s@%s/%s?target_session_attrs=read-write&sslmode=verify-full&sslrootcert=%s"
+        return "postgresql://%s@%s/%s?target_session_attrs=read-write&connect_timeout=3&sslmode=verify-full&sslrootcert=%s"
                 .formatted(encoded(user), hosts, database, encoded(ca().toString()));
     }
 

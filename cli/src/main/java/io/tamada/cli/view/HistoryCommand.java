@@ -16,7 +16,10 @@ import picocli.CommandLine.Parameters;
 /// Shows the timeline history, which has an entry for each failover and switchover.
 @Command(
         name = "history",
-        description = "Show past failovers and switchovers.",
+        description = {
+            "Show past failovers and switchovers.",
+            "The reason comes from PostgreSQL's timeline history, and is \"no recovery target specified\" for every ordinary promotion. To see why the leader changed, run tamada why."
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  tamada history", "  tamada history --format json"})
 public final class HistoryCommand extends DcsCommand {

@@ -8,6 +8,7 @@ import io.tamada.command.LeaderChangeReader;
 import io.tamada.command.MemberRows;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.observability.command.ClusterEvents;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 /// Lists the members of one or more clusters.
 @Command(
         name = "list",
+        aliases = "status",
         description = "List the members with their roles, states and lag.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -65,6 +67,7 @@ public final class ListCommand extends DcsCommand {
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         List<String> wanted = scopes.isEmpty() ? List.of(DcsOptions.scope(null, settings)) : scopes;
+        warnAboutMemberNames(settings);
         do {
             StringBuilder text = new StringBuilder(watch.clear());
             if (timestamp) {
@@ -84,6 +87,22 @@ public final class ListCommand extends DcsCommand {
             }
             print(text.toString());
         } while (watch.again());
+    }
+
+    /// A member's name in place of a cluster's would only show an empty, uninitialized cluster.
+    private void warnAboutMemberNames(DcsSettings settings) throws DcsOptions.CommandException {
+        String configured = settings.scope();
+        if (configured == null || scopes.stream().allMatch(configured::equals)) {
+            return;
+        }
+        ClusterView view = DcsOptions.read(settings, configured).view();
+        for (String name : scopes) {
+            if (!name.equals(configured) && view.member(name) != null) {
+                warn(
+                        "the argument is the name of a cluster, but %s is a member of cluster %s; to list that cluster, run: tamada list"
+                                .formatted(name, configured));
+            }
+        }
     }
 
     private static String warning(@Nullable EtcdVotes votes, DcsOptions.Cluster cluster) {

@@ -372,10 +372,10 @@ final class SynchronousRules {
     private static String describe(SyncState state) {
         return state.standbys().isEmpty()
                 ? "only " + state.leader()
-                : "%s or %s, quorum %d"
+                : "%s with the leader %s%s"
                         .formatted(
-                                state.leader(),
                                 String.join(", ", state.standbys()),
-                                state.quorum());
+                                state.leader(),
+                                state.quorum() == 0 ? "" : ", quorum " + state.quorum());
     }
 }

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 /// Lists the incidents from the members' journals in chronological order.
 final class IncidentList {
 
+    private static final String HEADING =
+            "\nRecent incidents, oldest first, each with the member that recorded it:\n";
     private static final int SHOWN = 12;
     private static final Duration MAX_AGE = Duration.ofDays(7);
 
@@ -43,6 +45,6 @@ final class IncidentList {
                 ? ""
                 : lines.stream()
                         .skip(Math.max(0, lines.size() - SHOWN))
-                        .collect(Collectors.joining("", "\nRecent incidents, oldest first:\n", ""));
+                        .collect(Collectors.joining("", HEADING, ""));
     }
 }
