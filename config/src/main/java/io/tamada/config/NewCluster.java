@@ -10,8 +10,7 @@ import java.util.Map;
 public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
 
     /// The shortest ttl that tolerates a slow disk and an etcd election. See
-    // docs/reference/benchmarks.md for
-    /// the measurement.
+    /// docs/reference/benchmarks.md for the measurement.
     public static final int DEFAULT_TTL = 5;
 
     /// The ttl for nodes on different continents.

@@ -95,7 +95,7 @@ final class FaultReport {
     }
 
     /// Returns a table row for each scenario and variant that was run, keyed by its first two
-    // cells.
+    /// cells.
     private static Map<String, String> lines(List<RepeatResult> results) {
         Map<String, List<RepeatResult>> repeats =
                 results.stream()

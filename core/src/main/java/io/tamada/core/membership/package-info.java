@@ -2,7 +2,7 @@
 /// voting members, and which have left.
 ///
 /// A seed list can lead to the discovery of a node, but it is never sufficient on its own to remove
-// one.
+/// one.
 @NullMarked
 package io.tamada.core.membership;
 

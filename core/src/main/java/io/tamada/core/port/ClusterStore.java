@@ -40,10 +40,9 @@ public interface ClusterStore {
     WriteResult keepSession(Duration ttl, Duration timeout);
 
     /// Renews the lease and confirms the renewal. A deposed etcd leader still answers keepalives,
-    // so
-    /// linearizable reads before and after the keepalive must both show this agent's leader key, in
-    /// the same Raft term as the keepalive's response. If `ttl` differs from that of the lease, the
-    /// key is moved to a new lease.
+    /// so linearizable reads before and after the keepalive must both show this agent's leader key,
+    /// in the same Raft term as the keepalive's response. If `ttl` differs from that of the lease,
+    /// the key is moved to a new lease.
     RenewResult renewLeadership(Duration ttl, Duration timeout);
 
     sealed interface RenewResult {

@@ -18,13 +18,11 @@ public sealed interface DataDirectory {
     record Empty() implements DataDirectory {}
 
     /// The agent must not touch the directory. For example, it is not a PostgreSQL instance,
-    // belongs
-    /// to another user, or has an unreadable control file.
+    /// belongs to another user, or has an unreadable control file.
     record Unusable(String reason) implements DataDirectory {}
 
     /// A clone or a rewind was interrupted. The server is never started or elected, and only
-    // another
-    /// clone or rewind may continue. The marker is stored outside the directory.
+    /// another clone or rewind may continue. The marker is stored outside the directory.
     record Interrupted(String operation) implements DataDirectory {}
 
     /// The directory contains a PostgreSQL instance.

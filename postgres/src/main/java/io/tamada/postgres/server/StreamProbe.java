@@ -128,7 +128,7 @@ public final class StreamProbe implements AutoCloseable {
     }
 
     /// Reads the apply delay from the files, once, for a standby that has not answered for two
-    // rounds.
+    /// rounds.
     private void learnApplyDelay(@Nullable ServerStatus status) throws InterruptedException {
         boolean isStandby =
                 instance.directory().latest() instanceof DataDirectory.Ready data

@@ -1,6 +1,6 @@
 /// The types that a controller of any module uses: access rules, the caller, problem documents and
 /// the JSON mapper. `docs/reference/rest-conventions.md` describes the conventions that they
-// implement.
+/// implement.
 @NullMarked
 package io.tamada.rest.api;
 
