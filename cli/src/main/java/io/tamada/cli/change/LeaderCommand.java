@@ -178,7 +178,7 @@ public abstract class LeaderCommand extends ControlCommand {
                 if (alive.isSuccess()) {
                     throw new DcsOptions.CommandException(
                             1,
-                            ("%s is the leader and is healthy (%s/primary: %d); use tamada switchover, which loses no commits, or add --force")
+                            "%s is the leader and is healthy (%s/primary: %d); use tamada switchover, which loses no commits, or add --force"
                                     .formatted(
                                             leader.name(),
                                             leader.apiUrl().replaceFirst("/patroni$", ""),

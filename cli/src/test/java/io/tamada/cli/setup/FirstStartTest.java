@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.config.DcsSettings;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class FirstStartTest {
         StringBuilder printed = new StringBuilder();
         // The port is reserved for this test, and refuses connections.
         try (Socket reserved = new Socket()) {
-            reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String yaml = "scope: main\netcd3:\n  hosts: 127.0.0.1:" + reserved.getLocalPort();
             Path file = Files.writeString(root.resolve("tamada.yml"), yaml);
             DcsSettings settings = DcsOptions.of(file, null).settings();

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 ///     ./tamada test EventsPageTest -Dtamada.events.write=true
 class EventsPageTest {
 
-    private static final String PAGE =
-            """
+    private static String page() {
+        return """
             # Events
 
             This page lists the kinds of cluster events and the fields of an event. [Events and webhooks](../how-to/webhooks.md)
@@ -51,7 +51,9 @@ class EventsPageTest {
             | phase | meaning |
             |---|---|
             %s\
-            """;
+            """
+                .formatted(kindRows(), fieldRows(), phaseRows());
+    }
 
     private static final long LASTING_SECONDS = ClusterChangeDetector.LASTING.toSeconds();
 
@@ -59,7 +61,7 @@ class EventsPageTest {
     void theReferencePageIsUpToDate() throws IOException {
         ReferencePages.check(
                 ReferencePages.root().resolve("docs/reference/events.md"),
-                PAGE.formatted(kindRows(), fieldRows(), phaseRows()),
+                page(),
                 "tamada.events.write");
     }
 

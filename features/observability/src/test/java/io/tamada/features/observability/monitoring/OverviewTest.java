@@ -142,6 +142,10 @@ class OverviewTest {
 
     @Test
     void aSwitchoverIsShownAsPlannedFromStartToEnd() {
+        expectASwitchoverToC();
+    }
+
+    private void expectASwitchoverToC() {
         scene.view = scene.view.withFailover(new FailoverRequest("a", "c", null, null, 11));
         expect("warning", "Switchover in progress: a is stepping down, and c takes over.");
         scene.change(
@@ -165,7 +169,7 @@ class OverviewTest {
 
     @Test
     void aFailureOfTheNewLeaderDoesNotReopenTheSwitchover() {
-        aSwitchoverIsShownAsPlannedFromStartToEnd();
+        expectASwitchoverToC();
         scene.pass(2);
         responseAge = Duration.ofMillis(300);
 
