@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         aliases = "status",
-        description = "List the members with their roles, states and lag.",
+        description = "List the members with their roles, states and lag. Alias: status.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamada list",
