@@ -18,8 +18,11 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/// How loudly the log tells of what the loop does.
+/// Tests the levels at which decisions are logged. No other test may run concurrently, because
+/// SLF4J holds messages back while another thread initializes it.
+@Isolated
 class LogJournalTest {
 
     private static final Logger LOG = Logger.getLogger("tamada");
