@@ -150,6 +150,7 @@ class SettingsDocumentTest {
         return switch (type) {
             case SettingType.BooleanType _ -> "Boolean";
             case SettingType.TextType _, SettingType.NameType _ -> "text";
+            case SettingType.CheckedTextType text -> text.label();
             case SettingType.TextListType _ -> "list of strings";
             case SettingType.DurationType(boolean zero) -> zero ? "duration" : "duration above 0";
             case SettingType.SizeType _ -> "size";

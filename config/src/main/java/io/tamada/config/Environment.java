@@ -155,7 +155,8 @@ final class Environment {
 
     private static ValueShape shape(SettingType<?> type) {
         return switch (type) {
-            case SettingType.TextType _, SettingType.NameType _ -> ValueShape.TEXT;
+            case SettingType.TextType _, SettingType.NameType _, SettingType.CheckedTextType _ ->
+                    ValueShape.TEXT;
             case SettingType.TextListType _ -> ValueShape.LIST;
             case SettingType.BooleanType _,
                     SettingType.IntegerType _,

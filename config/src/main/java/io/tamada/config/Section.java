@@ -156,6 +156,8 @@ final class Section {
             case SettingType.BooleanType() -> checked(name, value, asFlag(value), "true or false");
             case SettingType.TextType() -> asText(name, value, "text");
             case SettingType.NameType() -> label(name);
+            case SettingType.CheckedTextType text ->
+                    checked(name, value, text.parse(written), text.expected());
             case SettingType.TextListType() -> asTexts(name, value);
             case SettingType.IntegerType integer ->
                     checked(

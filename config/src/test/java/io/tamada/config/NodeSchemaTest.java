@@ -103,7 +103,8 @@ class NodeSchemaTest {
         }
         return switch (setting.type()) {
             case SettingType.BooleanType _ -> !Boolean.TRUE.equals(setting.defaultValue());
-            case SettingType.TextType _, SettingType.NameType _ -> TEXT;
+            case SettingType.TextType _, SettingType.NameType _, SettingType.CheckedTextType _ ->
+                    TEXT;
             case SettingType.TextListType _ -> List.of("other");
             case SettingType.IntegerType _, SettingType.DurationType _, SettingType.SizeType _ -> 7;
             case SettingType.ChoiceType<?> choice ->

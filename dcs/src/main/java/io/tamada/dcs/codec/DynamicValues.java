@@ -85,6 +85,10 @@ final class DynamicValues implements SettingValues {
             case SettingType.BooleanType() -> DcsJson.booleanValue(node);
             case SettingType.TextType(), SettingType.NameType() ->
                     node.isContainerNode() ? null : node.asText();
+            // YAML reads the word off as a Boolean.
+            case SettingType.CheckedTextType text ->
+                    text.parse(
+                            node.isBoolean() ? (node.asBoolean() ? "on" : "off") : node.asText());
             case SettingType.TextListType() -> texts(node);
             case SettingType.IntegerType integer -> integer.inRange(DcsJson.longValue(node));
             case SettingType.DurationType duration -> duration.parse(node.asText());
@@ -110,6 +114,7 @@ final class DynamicValues implements SettingValues {
         return switch (type) {
             case SettingType.BooleanType() -> "true or false";
             case SettingType.TextType(), SettingType.NameType() -> "a string";
+            case SettingType.CheckedTextType text -> text.expected();
             case SettingType.TextListType() -> "a list of strings";
             case SettingType.IntegerType(int minimum, int maximum) -> range(minimum, maximum);
             case SettingType.DurationType(boolean allowsZero) ->

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The values that a setting accepts. The readers of YAML and of JSON each have one case for every
@@ -75,6 +76,15 @@ public sealed interface SettingType<T> {
         return new ChoiceType<>(words);
     }
 
+    /// Text in a syntax that the declaring feature defines, such as a schedule.
+    ///
+    /// @param label the name of the type on the reference page.
+    /// @param expected completes the message "found X, expected ...".
+    static SettingType<String> checkedText(
+            String label, String expected, Predicate<String> isValid) {
+        return new CheckedTextType(label, expected, isValid);
+    }
+
     /// Returns a [CustomType] for a setting that has no default value.
     static SettingType<Void> custom(String label, ValueShape shape) {
         return new CustomType<>(label, shape);
@@ -89,6 +99,15 @@ public sealed interface SettingType<T> {
     record BooleanType() implements SettingType<Boolean> {}
 
     record TextType() implements SettingType<String> {}
+
+    record CheckedTextType(String label, String expected, Predicate<String> isValid)
+            implements SettingType<String> {
+
+        /// Returns the text without white space at its ends, or null if it is not a valid value.
+        public @Nullable String parse(String text) {
+            return isValid.test(text.strip()) ? text.strip() : null;
+        }
+    }
 
     record NameType() implements SettingType<String> {}
 
