@@ -11,5 +11,6 @@ public interface OperationKindSource {
 
     /// @param context the context of the feature `operations`. `context.features()` finds the
     ///     feature that a kind belongs to.
+    /// @return an empty list if that feature is not running yet. The method is then called again.
     List<OperationKind> kinds(FeatureContext context);
 }

@@ -20,13 +20,15 @@ import io.tamada.features.operations.store.OperationStoreException;
 import io.tamada.rest.api.ProblemException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the durable operations of the cluster in this agent, and gives the REST API and other
@@ -43,7 +45,8 @@ public final class OperationsFeature implements Feature {
                     OperationState.CANCELLED, new AtomicLong());
 
     private volatile @Nullable Connected connected;
-    private @Nullable Map<String, OperationKind> kinds;
+    private final Map<String, OperationKind> kinds = new HashMap<>();
+    private @Nullable List<OperationKindSource> pendingSources;
 
     OperationsFeature(FeatureContext context) {
         this.context = context;
@@ -71,14 +74,19 @@ public final class OperationsFeature implements Feature {
         dispatcher.wake();
     }
 
+    /// A source has no kinds until its feature has started, so an empty result is not kept.
     private synchronized Map<String, OperationKind> kinds() {
-        if (kinds == null) {
-            kinds =
-                    ServiceLoader.load(OperationKindSource.class).stream()
-                            .flatMap(source -> source.get().kinds(context).stream())
-                            .collect(Collectors.toMap(OperationKind::name, kind -> kind));
+        if (pendingSources == null) {
+            pendingSources = new ArrayList<>();
+            ServiceLoader.load(OperationKindSource.class).forEach(pendingSources::add);
         }
-        return kinds;
+        pendingSources.removeIf(
+                source -> {
+                    List<OperationKind> found = source.kinds(context);
+                    found.forEach(kind -> kinds.put(kind.name(), kind));
+                    return !found.isEmpty();
+                });
+        return Map.copyOf(kinds);
     }
 
     /// @throws ProblemException if the agent is not connected to etcd yet.
@@ -88,6 +96,17 @@ public final class OperationsFeature implements Feature {
             throw ProblemException.unavailable("The agent is not connected to etcd yet.");
         }
         return now.store();
+    }
+
+    /// Starts an operation for another feature, and returns its ID.
+    ///
+    /// @throws ProblemException if the operation is refused, or etcd is unreachable.
+    public String submit(String kindName, JsonNode parameters, String actor) {
+        try {
+            return startOperation(kindName, parameters, actor).id();
+        } catch (OperationStoreException failure) {
+            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+        }
     }
 
     /// Plans an operation and stores it. Any agent may then run it.

@@ -6,11 +6,14 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorIdentity;
 import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterView;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.restart.RollingRestartOptions;
+import io.tamada.features.operations.restart.RollingRestartPlanner;
 import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
@@ -18,6 +21,7 @@ import io.tamada.features.operations.store.StoredOperation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +101,16 @@ public final class OperationClient implements AutoCloseable {
                     "It continues if you interrupt this command. To stop it, run: tamada operation cancel %s\n"
                             .formatted(id));
             requireState(follow(id, null), OperationState.SUCCEEDED);
+        }
+    }
+
+    /// Runs a rolling restart of the members that have a pending restart, and waits for it.
+    public void restartPendingMembers(ClusterView cluster) throws CommandException {
+        JsonNode parameters =
+                new RollingRestartOptions(List.of(), true, null, null, null, false, false).toJson();
+        PlanResult.Planned plan = present(RollingRestartPlanner.plan(parameters, cluster));
+        if (plan != null) {
+            run(RollingRestartPlanner.KIND, parameters, plan, new NoWaitOption());
         }
     }
 

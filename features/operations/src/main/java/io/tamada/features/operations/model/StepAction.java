@@ -19,6 +19,13 @@ public interface StepAction {
         record Unsuccessful(String reason) implements ExecutionResult {}
     }
 
+    /// Whether this agent may work on the step now, for example because it is the leader. Unlike
+    /// [OperationStep#node], the result may change, and another agent then takes over. The method
+    /// answers from memory. The undo action decides for itself.
+    default boolean canRunHere(DurableOperation operation, OperationStep step) {
+        return true;
+    }
+
     /// Compares the real state with the goal of the step, and changes nothing.
     StepCheck check(DurableOperation operation, OperationStep step) throws InterruptedException;
 

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /// leases.
 ///
 /// The dispatcher reads etcd when [#wake] is called. It has a thread, and reads again by itself,
-/// only while this agent runs an operation or the last read has failed.
+/// only while this agent runs an operation, an operation lacks a runner, or the last read has
+/// failed.
 public final class OperationDispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(OperationDispatcher.class);
@@ -137,12 +138,15 @@ public final class OperationDispatcher {
             List<StoredOperation> active = store.active();
             activeCount = active.size();
             runners.forEach((id, running) -> supervise(id, running, active));
+            boolean isUnclaimed = false;
             for (StoredOperation stored : active) {
                 if (stored.runner() == null && !runners.containsKey(stored.id())) {
                     claim(stored);
+                    // This agent may become the one that can run the step, without a notification.
+                    isUnclaimed |= stored.operation().mayRunOn(self);
                 }
             }
-            return !runners.isEmpty();
+            return isUnclaimed || !runners.isEmpty();
         } catch (OperationStoreException failure) {
             if (failure.isRejected()) {
                 LOG.warn("Durable operations cannot be read or claimed: {}", failure.getMessage());

@@ -83,9 +83,12 @@ final class StepRunner {
     /// planned by a later release.
     static boolean canRun(OperationKind kind, DurableOperation operation, String self) {
         OperationStep step = operation.currentStep();
+        StepAction action = step == null ? null : kind.actions().get(step.action());
         return step != null
+                && action != null
                 && operation.mayRunOn(self)
-                && kind.actions().containsKey(step.action());
+                && (operation.state().isUndoing() ? action.undo() : action)
+                        .canRunHere(operation, step);
     }
 
     /// Checks the current step, stores the result, and executes the action if the check asks for
