@@ -52,6 +52,12 @@ public final class ClusterKeys {
     /// HA loop does not read the records.
     public final Bytes operationRecords;
 
+    /// The prefix of the records about backups, which is outside the cluster's prefix too.
+    public final Bytes backupRecords;
+
+    /// The key of the secret store, which is outside the cluster's prefix too.
+    public final Bytes secrets;
+
     /// The prefix of the locks and runners of durable operations. These small keys exist only while
     /// an operation is active. They are below the cluster's prefix, so its watch reports them.
     public final Bytes activeOperations;
@@ -77,6 +83,8 @@ public final class ClusterKeys {
         String sibling = prefix.substring(0, prefix.length() - 1);
         events = Bytes.utf8(sibling + ".tamada-events");
         operationRecords = Bytes.utf8(sibling + ".tamada-operations/");
+        backupRecords = Bytes.utf8(sibling + ".tamada-backup/");
+        secrets = Bytes.utf8(sibling + ".tamada-secrets");
     }
 
     public Bytes prefix() {

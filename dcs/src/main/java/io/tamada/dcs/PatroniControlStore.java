@@ -129,11 +129,14 @@ public final class PatroniControlStore implements ControlStore {
         }
         // An etcd user who may not access the keys outside the prefix has never written them.
         var _ = write(List.of(), new Op.Delete(keys.events), timeout);
+        var _ = write(List.of(), new Op.Delete(keys.secrets), timeout);
         WriteResult result = delete(all, timeout);
-        if (result instanceof WriteResult.Done
-                && kv.range(new KeyRange.Prefix(keys.operationRecords), timeout)
-                        instanceof KvResult.Answered<RangeResult>(RangeResult records)) {
-            return delete(records.kvs(), timeout);
+        for (Bytes prefix : List.of(keys.operationRecords, keys.backupRecords)) {
+            if (result instanceof WriteResult.Done
+                    && kv.range(new KeyRange.Prefix(prefix), timeout)
+                            instanceof KvResult.Answered<RangeResult>(RangeResult records)) {
+                result = delete(records.kvs(), timeout);
+            }
         }
         return result;
     }

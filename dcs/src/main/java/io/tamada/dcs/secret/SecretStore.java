@@ -1,0 +1,287 @@
+package io.tamada.dcs.secret;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Stores named secrets in one etcd key. The values are encrypted with a random data key, and the
+/// data key is encrypted (wrapped) with a key that is derived from the cluster secret.
+///
+/// An agent keeps a copy of the data key in its state directory. When its cluster secret has been
+/// changed, it uses that copy to wrap the data key with the new secret. No value is encrypted
+/// again. An agent whose own secret has not changed never rewraps, so two members with different
+/// secrets do not undo each other's work.
+public final class SecretStore {
+
+    private static final int VERSION = 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_ATTEMPTS = 5;
+    private static final int MAX_DOCUMENT_BYTES = 256 * 1024;
+    private static final int SALT_BYTES = 16;
+
+    /// Key derivation is deliberately slow, because a reader of etcd can guess secrets offline.
+    private static final int ITERATIONS = 600_000;
+
+    private static final String WRAPPED_KEY = "wrapped_key";
+    private static final String VALUES = "values";
+    private static final String KEY_CHECK = "key_check";
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    /// @param revision 0 if the key does not exist.
+    private record StoredDocument(ObjectNode json, long revision) {}
+
+    private final EtcdKv kv;
+    private final Bytes key;
+    private final String clusterSecret;
+    private final @Nullable Path keyFile;
+    private final int iterations;
+
+    private byte @Nullable [] dataKey;
+
+    /// @param keyFile the local copy of the data key; null for a command, which keeps none.
+    public SecretStore(EtcdKv kv, ClusterKeys keys, String clusterSecret, @Nullable Path keyFile) {
+        this(kv, keys, clusterSecret, keyFile, ITERATIONS);
+    }
+
+    SecretStore(
+            EtcdKv kv,
+            ClusterKeys keys,
+            String clusterSecret,
+            @Nullable Path keyFile,
+            int iterations) {
+        this.kv = kv;
+        this.key = keys.secrets;
+        this.clusterSecret = clusterSecret;
+        this.keyFile = keyFile;
+        this.iterations = iterations;
+    }
+
+    /// Returns null if the store has no secret with this name.
+    public synchronized @Nullable String get(String name) throws SecretStoreException {
+        StoredDocument stored = read();
+        JsonNode value = stored.json().path(VALUES).path(name);
+        if (!value.isTextual()) {
+            return null;
+        }
+        byte[] plain = SecretCipher.decrypt(unlock(stored), VALUES + "/" + name, value.asText());
+        if (plain == null) {
+            throw new SecretStoreException(
+                    "The secret %s in the etcd key %s is damaged.".formatted(name, key.text()));
+        }
+        return new String(plain, StandardCharsets.UTF_8);
+    }
+
+    /// Adds or replaces a secret. The first secret creates the store.
+    public synchronized void put(String name, String value) throws SecretStoreException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredDocument stored = read();
+            // An empty store gets a new data key, so it does not matter whether it can be unlocked.
+            byte[] secretKey =
+                    stored.json().path(VALUES).isEmpty() ? initialize(stored) : unlock(stored);
+            stored.json()
+                    .withObjectProperty(VALUES)
+                    .put(name, SecretCipher.encrypt(secretKey, VALUES + "/" + name, utf8(value)));
+            if (write(stored)) {
+                return;
+            }
+        }
+        throw contended();
+    }
+
+    /// Removes the secrets whose names match. This does not require the data key.
+    public synchronized void removeIf(Predicate<String> isUnused) throws SecretStoreException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredDocument stored = read();
+            ObjectNode values = stored.json().withObjectProperty(VALUES);
+            List<String> names =
+                    values.propertyStream().map(Map.Entry::getKey).filter(isUnused).toList();
+            values.remove(names);
+            if (names.isEmpty() || write(stored)) {
+                return;
+            }
+        }
+        throw contended();
+    }
+
+    private byte[] initialize(StoredDocument stored) {
+        byte[] created = SecretCipher.randomBytes(SecretCipher.KEY_BYTES);
+        stored.json().put("version", VERSION);
+        stored.json().put(KEY_CHECK, SecretCipher.encrypt(created, KEY_CHECK, new byte[0]));
+        wrap(stored, created);
+        dataKey = created;
+        return created;
+    }
+
+    private byte[] unlock(StoredDocument stored) throws SecretStoreException {
+        byte[] known = dataKey;
+        if (known != null && isKeyOf(stored, known)) {
+            return known;
+        }
+        JsonNode copy = readKeyFile();
+        byte[] copied = base64(copy.path("data_key"));
+        boolean hasCopy = isKeyOf(stored, copied);
+        boolean hasSameSecret =
+                SecretCipher.decrypt(copied, clusterSecret, copy.path("secret_check").asText())
+                        != null;
+        byte[] found = hasCopy && hasSameSecret ? copied : unwrap(stored);
+        if (found == null && hasCopy) {
+            wrap(stored, copied);
+            if (!write(stored)) {
+                throw contended();
+            }
+            found = copied;
+        }
+        if (found == null) {
+            throw new SecretStoreException(
+                    "The secret store cannot be decrypted, because this node's cluster secret differs from the one with which the store was written. Give every node the same secret.");
+        }
+        writeKeyFile(found, hasCopy && hasSameSecret);
+        dataKey = found;
+        return found;
+    }
+
+    private static boolean isKeyOf(StoredDocument stored, byte[] candidate) {
+        return SecretCipher.decrypt(candidate, KEY_CHECK, stored.json().path(KEY_CHECK).asText())
+                != null;
+    }
+
+    private void wrap(StoredDocument stored, byte[] secretKey) {
+        byte[] salt = SecretCipher.randomBytes(SALT_BYTES);
+        byte[] wrapping = SecretCipher.deriveKey(clusterSecret, salt, iterations);
+        stored.json()
+                .putObject(WRAPPED_KEY)
+                .put("salt", Base64.getEncoder().encodeToString(salt))
+                .put("iterations", iterations)
+                .put("key", SecretCipher.encrypt(wrapping, WRAPPED_KEY, secretKey));
+    }
+
+    private byte @Nullable [] unwrap(StoredDocument stored) throws SecretStoreException {
+        JsonNode wrapped = stored.json().path(WRAPPED_KEY);
+        byte[] salt = base64(wrapped.path("salt"));
+        int rounds = wrapped.path("iterations").asInt();
+        if (salt.length == 0 || rounds < 1 || rounds > 10 * ITERATIONS) {
+            throw damaged();
+        }
+        return SecretCipher.decrypt(
+                SecretCipher.deriveKey(clusterSecret, salt, rounds),
+                WRAPPED_KEY,
+                wrapped.path("key").asText());
+    }
+
+    /// A copy that is missing or damaged is replaced, so it is not an error.
+    private JsonNode readKeyFile() {
+        try {
+            String text = keyFile == null ? null : DurableFiles.readOrNull(keyFile);
+            return text == null ? MissingNode.getInstance() : MAPPER.readTree(text);
+        } catch (IOException _) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    private void writeKeyFile(byte[] secretKey, boolean isCurrent) throws SecretStoreException {
+        if (keyFile == null || isCurrent) {
+            return;
+        }
+        ObjectNode copy =
+                MAPPER.createObjectNode()
+                        .put("data_key", Base64.getEncoder().encodeToString(secretKey))
+                        .put(
+                                "secret_check",
+                                SecretCipher.encrypt(secretKey, clusterSecret, new byte[0]));
+        try {
+            DurableFiles.replace(keyFile, copy + "\n");
+        } catch (IOException failure) {
+            throw new SecretStoreException("%s cannot be written: %s".formatted(keyFile, failure));
+        }
+    }
+
+    private StoredDocument read() throws SecretStoreException {
+        List<EtcdKv.KeyValue> found = answer(kv.range(new KeyRange.Key(key), TIMEOUT)).kvs();
+        if (found.isEmpty()) {
+            return new StoredDocument(MAPPER.createObjectNode(), 0);
+        }
+        JsonNode json;
+        try {
+            json = MAPPER.readTree(found.getFirst().value().text());
+        } catch (JsonProcessingException _) {
+            throw damaged();
+        }
+        if (json.path("version").asInt() > VERSION) {
+            throw new SecretStoreException(
+                    "The secret store was written by a later release of Tamada. Upgrade this node.");
+        }
+        if (!(json instanceof ObjectNode document) || !json.path(VALUES).isObject()) {
+            throw damaged();
+        }
+        return new StoredDocument(document, found.getFirst().modRevision());
+    }
+
+    /// Returns false if another writer has changed the key since it was read.
+    private boolean write(StoredDocument stored) throws SecretStoreException {
+        String text = stored.json().toString();
+        if (utf8(text).length > MAX_DOCUMENT_BYTES) {
+            throw new SecretStoreException(
+                    "The secret store would exceed its limit of %d kB."
+                            .formatted(MAX_DOCUMENT_BYTES / 1024));
+        }
+        Txn put =
+                new Txn(
+                        List.of(new Txn.Compare.ModRevisionIs(key, stored.revision())),
+                        List.of(new Txn.Op.Put(key, Bytes.utf8(text), 0)),
+                        List.of());
+        return answer(kv.txn(put, TIMEOUT)).succeeded();
+    }
+
+    private <T> T answer(KvResult<T> result) throws SecretStoreException {
+        return switch (result) {
+            case KvResult.Answered<T>(T value) -> value;
+            case KvResult.NotApplied<T>(_, String reason) -> throw unavailable(reason);
+            case KvResult.Unknown<T>(String reason) -> throw unavailable(reason);
+        };
+    }
+
+    private SecretStoreException unavailable(String reason) {
+        return new SecretStoreException(
+                "The etcd key %s cannot be accessed: %s".formatted(key.text(), reason));
+    }
+
+    private SecretStoreException damaged() {
+        return new SecretStoreException(
+                "The etcd key %s is not a valid secret store.".formatted(key.text()));
+    }
+
+    private static SecretStoreException contended() {
+        return new SecretStoreException(
+                "The secret store was changed by another writer at the same time. Try again.");
+    }
+
+    private static byte[] base64(JsonNode text) {
+        try {
+            return Base64.getDecoder().decode(text.asText());
+        } catch (IllegalArgumentException _) {
+            return new byte[0];
+        }
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

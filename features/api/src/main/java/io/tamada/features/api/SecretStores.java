@@ -1,0 +1,96 @@
+package io.tamada.features.api;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.config.TamadaSettings;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.secret.SecretStore;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Opens the cluster's secret store with the secret of a node.
+public final class SecretStores {
+
+    public static final SettingDefinition<String> SECRET_FILE =
+            SettingDefinition.node("tamada.secret_file", SettingType.NAME)
+                    .describedAs(
+                            """
+                            Names a file that contains the secret with which the secret store in etcd is encrypted, on one
+                            line of at least 16 characters. The file must have the same contents on every node, and the
+                            owner of the data directory must be able to read it. It is needed only for S3 keys and
+                            encrypted backups, and only on a node without `tamada.node.secret`, which it overrides.
+                            """);
+
+    private static final int MAX_FILE_BYTES = 4096;
+
+    private SecretStores() {}
+
+    /// Opens the store for an agent, which keeps a copy of the data key in its state directory.
+    public static SecretStore ofAgent(FeatureContext context) throws SecretStoreException {
+        EtcdConnection etcd = context.etcd();
+        if (etcd == null) {
+            throw new SecretStoreException("The agent is not connected to etcd yet.");
+        }
+        return open(context.settings(), etcd, context.stateDirectory().resolve("secret-store-key"));
+    }
+
+    /// Opens the store for a command that runs on a node.
+    public static SecretStore ofCommand(AgentSettings settings, EtcdConnection etcd)
+            throws SecretStoreException {
+        return open(settings, etcd, null);
+    }
+
+    private static SecretStore open(
+            AgentSettings settings, EtcdConnection etcd, @Nullable Path keyFile)
+            throws SecretStoreException {
+        return new SecretStore(
+                etcd.kv(),
+                new ClusterKeys(settings.namespace(), settings.scope()),
+                clusterSecret(settings),
+                keyFile);
+    }
+
+    private static String clusterSecret(AgentSettings settings) throws SecretStoreException {
+        String file = settings.values().find(SECRET_FILE);
+        if (file != null) {
+            return read(file);
+        }
+        TamadaSettings.Node node = settings.tamada().node();
+        if (node == null) {
+            throw new SecretStoreException(
+                    "%s has no cluster secret with which to encrypt secrets. Write the same random text, such as the output of openssl rand -hex 24, into a file on every node, name that file in tamada.secret_file, and run tamada reload."
+                            .formatted(settings.name()));
+        }
+        return node.secret().reveal();
+    }
+
+    private static String read(String file) throws SecretStoreException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+        } catch (IOException | InvalidPathException failure) {
+            throw new SecretStoreException(
+                    "tamada.secret_file: %s cannot be read: %s".formatted(file, failure));
+        }
+        String secret = new String(bytes, StandardCharsets.UTF_8).strip();
+        if (bytes.length > MAX_FILE_BYTES
+                || secret.length() < TamadaSettings.Node.MINIMUM_SECRET_LENGTH
+                || secret.lines().count() > 1) {
+            throw new SecretStoreException(
+                    "tamada.secret_file: found other contents in %s, expected one line of %d to %d characters."
+                            .formatted(
+                                    file,
+                                    TamadaSettings.Node.MINIMUM_SECRET_LENGTH,
+                                    MAX_FILE_BYTES));
+        }
+        return secret;
+    }
+}
