@@ -32,6 +32,7 @@
     <module>features/pooler</module>
     <module>features/observability</module>
     <module>features/operations</module>
+    <module>features/backup</module>
     <module>agent</module>
     <module>cli</module>
     <module>chaos-tests</module>
@@ -134,6 +135,11 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-operations</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
+        <artifactId>tamada-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

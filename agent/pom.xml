@@ -69,6 +69,10 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-feature-api</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

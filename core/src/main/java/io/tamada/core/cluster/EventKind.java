@@ -19,7 +19,18 @@ public enum EventKind {
     LAG_DETECTED,
     LAG_RECOVERED,
     CONFIG_CHANGED,
-    COMMAND;
+    COMMAND,
+    BACKUP_COMPLETED,
+    BACKUP_FAILED,
+    BACKUP_DELETED,
+    ARCHIVE_FAILING,
+    ARCHIVE_RECOVERED,
+    ARCHIVE_GAP,
+    PROOF_SUCCEEDED,
+    PROOF_FAILED,
+    RESTORE_STARTED,
+    RESTORE_COMPLETED,
+    RESTORE_FAILED;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
@@ -27,8 +38,17 @@ public enum EventKind {
 
     public String severity() {
         return switch (this) {
-            case LEADER_LOST -> "critical";
-            case FAILOVER_STARTED, FAILOVER, NODE_UNHEALTHY, SYNC_LOST, LAG_DETECTED -> "warning";
+            case LEADER_LOST, ARCHIVE_GAP, PROOF_FAILED -> "critical";
+            case FAILOVER_STARTED,
+                    FAILOVER,
+                    NODE_UNHEALTHY,
+                    SYNC_LOST,
+                    LAG_DETECTED,
+                    BACKUP_FAILED,
+                    ARCHIVE_FAILING,
+                    RESTORE_STARTED,
+                    RESTORE_FAILED ->
+                    "warning";
             default -> "info";
         };
     }

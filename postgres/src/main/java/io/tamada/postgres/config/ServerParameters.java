@@ -147,6 +147,9 @@ public record ServerParameters(
         all.putAll(wanted);
         all.putAll(local);
         legacyWalKeepSize(all);
+        all.computeIfPresent(
+                "archive_command",
+                (_, command) -> ManagedArchiveCommand.resolve(command, settings.stateDirectory()));
         for (String managed : MANAGED) {
             if (all.remove(managed) != null) {
                 notes.add(managed + " in postgresql.parameters is ignored: the agent sets it");

@@ -109,6 +109,23 @@ class EventsPageTest {
             case LEADER_LOST ->
                     "The cluster has had no leader for %d s. `member` is the last leader. `reason` names the members that can take over, or says why none can."
                             .formatted(LASTING_SECONDS);
+            case BACKUP_COMPLETED -> "A backup is complete. `member` has taken it.";
+            case BACKUP_FAILED ->
+                    "An attempt to take a backup has failed. The text has the cause. The backup is attempted again.";
+            case BACKUP_DELETED ->
+                    "An operator has deleted a backup. Backups that expire cause no event.";
+            case ARCHIVE_FAILING ->
+                    "The primary cannot archive WAL. Commits continue, and the WAL accumulates on its disk.";
+            case ARCHIVE_RECOVERED -> "The primary archives WAL again.";
+            case ARCHIVE_GAP ->
+                    "WAL is missing from the archive, or was discarded to keep the disk from filling up. The time from the gap to the next backup cannot be restored.";
+            case PROOF_SUCCEEDED ->
+                    "`member` has restored a backup, recovered it to the present, and checked it.";
+            case PROOF_FAILED -> "A test restore has failed. The text has the cause.";
+            case RESTORE_STARTED -> "An in-place restore is about to stop the servers.";
+            case RESTORE_COMPLETED -> "An in-place restore has rolled the cluster back.";
+            case RESTORE_FAILED ->
+                    "An in-place restore has failed or was cancelled, and the cluster has its previous state.";
             case PROMOTED -> "The leader is running as the primary on a new timeline.";
             case NODE_UNHEALTHY ->
                     "A member's key has disappeared from etcd, or its server has not been running or streaming for %d s. A standby is not reported while there is no primary to stream from."

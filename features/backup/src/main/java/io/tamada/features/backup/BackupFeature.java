@@ -1,0 +1,121 @@
+package io.tamada.features.backup;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.FeatureThreads;
+import io.tamada.features.backup.archive.ArchiveKeeper;
+import io.tamada.features.backup.create.BackupScheduler;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.ReadinessProbe;
+import io.tamada.features.backup.monitoring.BackupMeters;
+import io.tamada.features.backup.proof.ProofScheduler;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.setup.AutomaticSetup;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the background work of backups in an agent. An agent of a cluster without a repository
+/// starts no thread for this feature.
+final class BackupFeature implements Feature {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupFeature.class);
+    private static final Duration CONFIGURE_INTERVAL = Duration.ofSeconds(2);
+
+    private final FeatureContext context;
+    private final BackupServices services;
+    private final ArchiveKeeper archive;
+    private final ReadinessProbe readiness;
+    private final AutomaticSetup automaticSetup;
+    private final BackupMeters meters;
+
+    private @Nullable ClusterConfig observedConfig;
+    private boolean hasThreads;
+
+    /// Why this member has not written its configuration of pgBackRest; null if it has.
+    private volatile @Nullable String configurationProblem;
+
+    BackupFeature(FeatureContext context) {
+        this.context = context;
+        this.services = new BackupServices(context);
+        this.archive = new ArchiveKeeper(services);
+        this.readiness = new ReadinessProbe(services);
+        this.automaticSetup = new AutomaticSetup(services);
+        this.meters = new BackupMeters(services, archive::status);
+    }
+
+    BackupServices services() {
+        return services;
+    }
+
+    ArchiveKeeper archive() {
+        return archive;
+    }
+
+    ReadinessProbe readiness() {
+        return readiness;
+    }
+
+    @Override
+    public void observe(Snapshot snapshot) {
+        automaticSetup.observe(snapshot);
+        if (hasThreads || snapshot.config().equals(observedConfig)) {
+            return;
+        }
+        observedConfig = snapshot.config();
+        if (BackupSettings.of(snapshot.config()).repository() != null) {
+            hasThreads = true;
+            startThreads();
+        }
+    }
+
+    private void startThreads() {
+        FeatureThreads threads = context.threads();
+        var backups = new BackupScheduler(services, archive::isArchiveComplete);
+        var proofs = new ProofScheduler(services, archive::isArchiveComplete);
+        threads.repeat("configure", CONFIGURE_INTERVAL, this::configure);
+        threads.repeat("schedule", BackupScheduler.INTERVAL, backups::tick);
+        threads.repeat("proof-schedule", ProofScheduler.INTERVAL, proofs::tick);
+        archive.start();
+    }
+
+    /// A standby needs the archive script too, because it can be promoted at any time.
+    private void configure() {
+        String problem = null;
+        try {
+            if (services.settings().repository() != null) {
+                var _ = services.pgBackRest();
+            }
+        } catch (BackupException failure) {
+            problem = failure.reason();
+        }
+        if (problem != null && !problem.equals(configurationProblem)) {
+            LOG.warn("This member cannot archive WAL or take backups. {}", problem);
+        }
+        configurationProblem = problem;
+    }
+
+    @Override
+    public void bindMetrics(MeterRegistry registry) {
+        meters.bind(registry);
+    }
+
+    @Override
+    public void refreshMetrics() {
+        meters.refresh();
+    }
+
+    @Override
+    public void check(Diagnosis diagnosis) {
+        String problem = configurationProblem;
+        if (problem != null) {
+            diagnosis.fail("backups", "this member could not archive WAL as the primary", problem);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.tamada.features.backup;
+
+import io.tamada.features.api.Diagnosis;
+import io.tamada.features.api.DoctorContext;
+import io.tamada.features.api.Feature;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.FeatureProvider;
+import io.tamada.features.api.SecretStores;
+import io.tamada.features.backup.archive.ArchiveSettings;
+import io.tamada.features.backup.command.BackupCommand;
+import io.tamada.features.backup.command.RestoreCommand;
+import io.tamada.features.backup.monitoring.BackupChecks;
+import io.tamada.features.backup.proof.ProofSettings;
+import io.tamada.features.backup.rebuild.RebuildSettings;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.setup.InitialBackupSettings;
+import io.tamada.platform.settings.SettingDefinition;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Declares the feature that takes backups, archives WAL and restores.
+public final class BackupProvider implements FeatureProvider {
+
+    @Override
+    public String name() {
+        return "backup";
+    }
+
+    @Override
+    public Feature create(FeatureContext context) {
+        return new BackupFeature(context);
+    }
+
+    @Override
+    public List<SettingDefinition<?>> settings() {
+        List<SettingDefinition<?>> all = new ArrayList<>(BackupSettings.DEFINITIONS);
+        all.addAll(ArchiveSettings.DEFINITIONS);
+        all.addAll(ProofSettings.DEFINITIONS);
+        all.addAll(InitialBackupSettings.DEFINITIONS);
+        all.addAll(RebuildSettings.DEFINITIONS);
+        all.add(SecretStores.SECRET_FILE);
+        return all;
+    }
+
+    @Override
+    public List<Class<?>> commands() {
+        return List.of(BackupCommand.class, RestoreCommand.class);
+    }
+
+    @Override
+    public void checkCluster(DoctorContext cluster, Diagnosis diagnosis) {
+        BackupChecks.checkCluster(cluster, diagnosis);
+    }
+}

@@ -1,0 +1,100 @@
+package io.tamada.features.backup;
+
+import io.tamada.core.member.Member;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RecoveryWindow;
+import io.tamada.features.backup.create.ScheduleRules;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.report.ArchiverStatus;
+import io.tamada.features.backup.report.BackupDocument;
+import io.tamada.features.backup.report.BackupOverview;
+import io.tamada.features.backup.report.ProofResult;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.rest.api.ProblemException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the [BackupOverview] from the repository, from etcd and from the primary.
+final class OverviewReader {
+
+    /// A repository that hangs must not occupy the threads of the REST API.
+    private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(1);
+
+    private final BackupServices services;
+    private final Supplier<@Nullable ArchiverStatus> localArchiver;
+
+    OverviewReader(BackupServices services, Supplier<@Nullable ArchiverStatus> localArchiver) {
+        this.services = services;
+        this.localArchiver = localArchiver;
+    }
+
+    BackupOverview read(Duration maxAge) throws InterruptedException {
+        BackupSettings settings = services.settings();
+        Repository repository = settings.repository();
+        CatalogCache.CachedCatalog cached =
+                repository == null
+                        ? new CatalogCache.CachedCatalog(null, null, null, true)
+                        : services.catalogs().get(maxAge, CATALOG_TIMEOUT);
+        Catalog catalog = cached.catalog();
+        RecoveryWindow window =
+                catalog == null
+                        ? new RecoveryWindow(List.of(), List.of(), false)
+                        : RecoveryWindow.of(catalog, services.currentTimeline(catalog));
+        return new BackupOverview(
+                repository == null ? null : repository.location(),
+                repository != null && services.localRepository().isEncrypted(),
+                settings.schedule(),
+                settings.fullSchedule(),
+                settings.timeZone().getId(),
+                settings.retention().toSeconds(),
+                catalog == null ? null : ScheduleRules.nextBackup(settings, catalog),
+                cached.isCurrent(),
+                cached.readAt(),
+                cached.problem(),
+                catalog == null
+                        ? List.of()
+                        : catalog.backups().stream().map(BackupDocument::of).toList(),
+                window.ranges().stream()
+                        .map(
+                                it ->
+                                        new BackupOverview.RestorablePeriod(
+                                                it.from(), it.to(), it.timeline()))
+                        .toList(),
+                window.gaps().stream()
+                        .map(
+                                it ->
+                                        new BackupOverview.MissingWal(
+                                                it.first().toString(),
+                                                it.last().toString(),
+                                                it.after()))
+                        .toList(),
+                window.reachesEnd(),
+                repository == null ? null : archiver(),
+                repository == null ? null : proof());
+    }
+
+    private @Nullable ArchiverStatus archiver() {
+        Member leader = services.view().leaderMember();
+        if (leader == null || leader.name().value().equals(services.name())) {
+            return localArchiver.get();
+        }
+        try {
+            return services.query(leader, ArchiverStatus.PATH, ArchiverStatus.class);
+        } catch (BackupException _) {
+            return null;
+        }
+    }
+
+    private @Nullable ProofResult proof() {
+        try {
+            return services.records().read(ProofResult.RECORD, ProofResult.class);
+        } catch (BackupException failure) {
+            throw ProblemException.unavailable(failure.reason());
+        }
+    }
+}

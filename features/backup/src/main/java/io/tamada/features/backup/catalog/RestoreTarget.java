@@ -1,0 +1,30 @@
+package io.tamada.features.backup.catalog;
+
+import io.tamada.core.wal.Lsn;
+import java.time.Instant;
+
+/// The state to which a cluster is restored.
+public sealed interface RestoreTarget {
+
+    /// Includes every transaction that has committed at or before this time.
+    record AtTime(Instant time) implements RestoreTarget {}
+
+    /// Includes the WAL before this position.
+    record AtLsn(Lsn position) implements RestoreTarget {}
+
+    /// The earliest consistent state of a backup.
+    record AtBackup(String label) implements RestoreTarget {}
+
+    /// Includes all archived WAL.
+    record Latest() implements RestoreTarget {}
+
+    /// Returns the form that [RestoreTargets#parse] reads back, whatever the time and the zone.
+    default String text() {
+        return switch (this) {
+            case AtTime(Instant time) -> time.toString();
+            case AtLsn(Lsn position) -> position.toString();
+            case AtBackup(String label) -> label;
+            case Latest() -> "latest";
+        };
+    }
+}

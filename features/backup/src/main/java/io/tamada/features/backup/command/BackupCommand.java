@@ -1,0 +1,247 @@
+package io.tamada.features.backup.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.CommandGroup;
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.HelpGroup;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.backup.create.BackupOperation;
+import io.tamada.features.backup.create.BackupRequest;
+import io.tamada.features.backup.create.DeleteOperation;
+import io.tamada.features.backup.report.BackupDocument;
+import io.tamada.features.backup.report.BackupOverview;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.setup.SetupRules;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The command `tamada backup`, and its short subcommands.
+@HelpGroup(CommandGroup.BACKUP)
+@Command(
+        name = "backup",
+        description = {
+            "Set up, take, list and verify backups.",
+            "Without a subcommand, it shows the status."
+        },
+        subcommands = {
+            SetupBackupCommand.class,
+            BackupCommand.ShowStatus.class,
+            BackupCommand.CreateBackup.class,
+            BackupCommand.ListBackups.class,
+            BackupCommand.ShowBackup.class,
+            VerifyBackupCommand.class,
+            BackupCommand.DeleteBackup.class,
+            BackupCommand.DisableBackups.class
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada backup setup --to /mnt/backup", "  tamada backup status"})
+public final class BackupCommand extends DcsCommand {
+
+    @Override
+    public void run(DcsOptions store) throws CommandException {
+        print(BackupText.status(ClusterBackups.connect(store, null, this::print).overview()));
+    }
+
+    @Command(
+            name = "status",
+            description =
+                    "Show the recovery window, gaps in the archive, the lag of archiving and the last proof.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada backup status", "  tamada backup status --format json"})
+    static final class ShowStatus extends BackupSubcommand {
+
+        @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+        @Override
+        void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+            BackupOverview overview = backups.overview();
+            print(output.write(overview, BackupText.status(overview)));
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = "Take a backup now.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tamada backup create",
+                "  tamada backup create --keep --note before-migration"
+            })
+    static final class CreateBackup extends BackupSubcommand {
+
+        @Option(
+                names = "--full",
+                description =
+                        "Copy all files. Default: copy the files that have changed since the last full backup.")
+        private boolean full;
+
+        @Option(
+                names = "--keep",
+                description =
+                        "Take a full backup that does not expire. Remove it with tamada backup delete.")
+        private boolean keep;
+
+        @Option(
+                names = "--note",
+                paramLabel = "TEXT",
+                description = "One line of text that is stored with the backup. Default: none.")
+        private @Nullable String note;
+
+        @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+        @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+        @Override
+        boolean printsDocument() {
+            return !output.isForPeople();
+        }
+
+        @Override
+        void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+            if (printsDocument() && !noWait.waits()) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "--format prints the finished backup, so it cannot be combined with --no-wait");
+            }
+            var request = new BackupRequest(full, keep, note);
+            backups.run(
+                    BackupOperation.KIND,
+                    request,
+                    BackupOperation.plan(request, backups.view()),
+                    noWait);
+            if (printsDocument()) {
+                print(output.write(find(backups.readableOverview(), "latest"), ""));
+            }
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List the backups, oldest first.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada backup list", "  tamada backup list --format json"})
+    static final class ListBackups extends BackupSubcommand {
+
+        @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+        @Override
+        void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+            List<BackupDocument> all = backups.readableOverview().backups();
+            print(output.write(all, BackupText.list(all)));
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Show the details of one backup.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada backup show latest", "  tamada backup show 20270131-020000F"})
+    static final class ShowBackup extends BackupSubcommand {
+
+        @Parameters(paramLabel = "LABEL", description = "Label of the backup, or latest.")
+        private String label = "";
+
+        @Mixin private DocumentFormatOption output = new DocumentFormatOption();
+
+        @Override
+        void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+            BackupDocument backup = find(backups.readableOverview(), label);
+            print(output.write(backup, BackupText.show(backup)));
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Delete a backup and the differential backups that depend on it.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada backup delete 20270131-020000F"})
+    static final class DeleteBackup extends BackupSubcommand {
+
+        @Parameters(paramLabel = "LABEL", description = "Label of the backup, or latest.")
+        private String label = "";
+
+        @Option(names = "--force", description = "Do not ask for confirmation.")
+        private boolean force;
+
+        @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+        @Override
+        void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+            BackupOverview overview = backups.readableOverview();
+            String exact = find(overview, label).label();
+            print(
+                    BackupText.list(
+                            overview.backups().stream()
+                                    .filter(
+                                            it ->
+                                                    it.label().equals(exact)
+                                                            || it.references().contains(exact))
+                                    .toList()));
+            if (!force && !dialogue().confirm("Delete these backups permanently?")) {
+                throw new CommandException(1, "No backup was deleted.");
+            }
+            var request = new DeleteOperation.DeleteRequest(exact);
+            backups.run(
+                    DeleteOperation.KIND,
+                    request,
+                    DeleteOperation.plan(request, backups.view()),
+                    noWait);
+        }
+    }
+
+    @Command(
+            name = "disable",
+            description =
+                    "Stop archiving WAL and taking backups. The repository keeps its contents.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tamada backup disable"})
+    static final class DisableBackups extends BackupSubcommand {
+
+        @Option(names = "--force", description = "Do not ask for confirmation.")
+        private boolean force;
+
+        @Override
+        void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+            Repository repository = BackupSettings.of(backups.view().config()).repository();
+            if (repository == null) {
+                print("The cluster has no backup repository.\n");
+                return;
+            }
+            if (!force
+                    && !dialogue()
+                            .confirm(
+                                    "Changes after this moment will not be restorable. Disable backups?")) {
+                throw new CommandException(1, "Backups stay enabled.");
+            }
+            try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
+                var editor = backups.configEditor(etcd);
+                ObjectNode values = SetupRules.repositorySettings(null);
+                String command =
+                        editor.values(List.of(SetupRules.ARCHIVE_COMMAND))
+                                .path(SetupRules.ARCHIVE_COMMAND)
+                                .asText();
+                if (!command.equals(ManagedArchiveCommand.ARCHIVE)) {
+                    // The user has replaced the command in the meantime.
+                    values.remove(SetupRules.ARCHIVE_COMMAND);
+                }
+                editor.apply(values, OperatorIdentity.name(), "tamada backup disable");
+            } catch (BackupException failure) {
+                throw new CommandException(1, failure.reason());
+            }
+            print(
+                    "Backups are disabled. %s keeps its contents.\n"
+                            .formatted(repository.location()));
+        }
+    }
+}

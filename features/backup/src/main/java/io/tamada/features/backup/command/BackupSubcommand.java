@@ -1,0 +1,56 @@
+package io.tamada.features.backup.command;
+
+import io.tamada.command.DcsCommand;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.features.backup.report.BackupDocument;
+import io.tamada.features.backup.report.BackupOverview;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that all subcommands of `tamada backup` have.
+abstract class BackupSubcommand extends DcsCommand {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    boolean help;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Name of the cluster. Default: scope in the configuration file.")
+    private @Nullable String cluster;
+
+    abstract void run(ClusterBackups backups, DcsOptions store) throws CommandException;
+
+    /// Whether the standard output is a document for a program, which progress must not disturb.
+    boolean printsDocument() {
+        return false;
+    }
+
+    @Override
+    public void run(DcsOptions store) throws CommandException {
+        run(
+                ClusterBackups.connect(store, cluster, printsDocument() ? _ -> {} : this::print),
+                store);
+    }
+
+    /// Finds a backup by its label in either case, or the newest one by the word `latest`.
+    static BackupDocument find(BackupOverview overview, String label) throws CommandException {
+        for (BackupDocument backup : overview.backups().reversed()) {
+            if (List.of(backup.label(), "LATEST")
+                    .contains(label.strip().toUpperCase(Locale.ROOT))) {
+                return backup;
+            }
+        }
+        throw new CommandException(
+                ExitCodes.BAD_CONFIGURATION,
+                "LABEL: found '%.80s', expected a label that tamada backup list shows"
+                        .formatted(label));
+    }
+}

@@ -1,0 +1,109 @@
+package io.tamada.features.backup.command;
+
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.MemberApi;
+import io.tamada.config.DcsSettings;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.dcs.PatroniControlStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.backup.member.DynamicConfigEditor;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.report.BackupOverview;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.rest.api.ApiJson;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the backups of a cluster from its members, and runs operations on them, for a command.
+///
+/// @param out receives the progress of an operation.
+record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Consumer<String> out) {
+
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(6);
+
+    /// @param cluster null for the cluster in the configuration file.
+    static ClusterBackups connect(DcsOptions store, @Nullable String cluster, Consumer<String> out)
+            throws CommandException {
+        DcsSettings settings = store.settings();
+        String scope = DcsOptions.scope(cluster, settings);
+        return new ClusterBackups(settings, scope, DcsOptions.read(settings, scope).view(), out);
+    }
+
+    ApiClient api() throws CommandException {
+        return new ApiClient(new MemberApi(settings));
+    }
+
+    DynamicConfigEditor configEditor(EtcdConnection etcd) {
+        return new DynamicConfigEditor(
+                new PatroniControlStore(etcd.kv(), settings.namespace(), scope));
+    }
+
+    /// Returns an overview for which the repository was read after this method was called. The
+    /// leader is asked first.
+    BackupOverview overview() throws CommandException {
+        long calledNanos = System.nanoTime();
+        ApiClient api = api();
+        List<String> failures = new ArrayList<>();
+        List<Member> members = new ArrayList<>(view.members());
+        members.sort(Comparator.comparing(member -> !member.equals(view.leaderMember())));
+        for (Member member : members) {
+            String failure = null;
+            for (long age = 0;
+                    failure == null;
+                    age = (System.nanoTime() - calledNanos) / 1_000_000) {
+                String path = BackupOverview.PATH + "?max_age=" + BigDecimal.valueOf(age, 3);
+                switch (api.get(member, path, BackupOverview.class)) {
+                    case ApiResult.Succeeded(var overview) -> {
+                        if (overview.current()) {
+                            return overview;
+                        } else if (age > READ_TIMEOUT.toMillis()) {
+                            failure = "the repository is not responding";
+                        }
+                    }
+                    case ApiResult.Rejected(var problem) -> failure = problem.detail();
+                    case ApiResult.Unanswered(var reason, _) -> failure = reason;
+                }
+            }
+            failures.add(member.name() + ": " + failure);
+        }
+        throw new CommandException(
+                1,
+                members.isEmpty()
+                        ? "The cluster %s has no running member.".formatted(scope)
+                        : "No member has reported the backups.\n" + String.join("\n", failures));
+    }
+
+    /// Returns the overview of a repository that is configured and can be read.
+    BackupOverview readableOverview() throws CommandException {
+        BackupOverview overview = overview();
+        if (overview.repository() == null) {
+            throw new CommandException(1, LocalRepository.NOT_CONFIGURED);
+        } else if (overview.problem() != null) {
+            throw new CommandException(1, overview.problem());
+        }
+        return overview;
+    }
+
+    /// Starts an operation and, unless `--no-wait` was given, shows its progress.
+    void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
+            throws CommandException {
+        try (var client = new OperationClient(settings, scope, out)) {
+            if (plan instanceof PlanResult.Planned planned) {
+                client.run(kind, ApiJson.MAPPER.valueToTree(parameters), planned, noWait);
+            } else {
+                var _ = client.present(plan);
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.tamada.features.backup.command;
+
+import io.tamada.config.YamlText;
+import io.tamada.rest.api.ApiJson;
+import picocli.CommandLine.Option;
+
+/// The `--format` option of a command that prints either text or one document.
+final class DocumentFormatOption {
+
+    enum DocumentFormat {
+        PRETTY,
+        JSON,
+        YAML
+    }
+
+    @Option(
+            names = {"-f", "--format"},
+            paramLabel = "FORMAT",
+            description = "Output format: pretty, json or yaml. Default: pretty.")
+    private DocumentFormat format = DocumentFormat.PRETTY;
+
+    boolean isForPeople() {
+        return format == DocumentFormat.PRETTY;
+    }
+
+    /// @param document a record of the REST API, or a list of such records.
+    String write(Object document, String forPeople) {
+        return switch (format) {
+            case PRETTY -> forPeople;
+            case JSON -> ApiJson.MAPPER.valueToTree(document).toPrettyString() + "\n";
+            case YAML -> YamlText.block(ApiJson.MAPPER.convertValue(document, Object.class));
+        };
+    }
+}

@@ -1,0 +1,224 @@
+package io.tamada.features.backup.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.command.ApiClient;
+import io.tamada.command.ApiResult;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
+import io.tamada.command.OperatorIdentity;
+import io.tamada.command.WatchOptions;
+import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.SecretStores;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.backup.setup.BackupSetupOperation;
+import io.tamada.features.backup.setup.BackupSetupRequest;
+import io.tamada.features.backup.setup.RepositoryCredentials;
+import io.tamada.features.backup.setup.SetupRules;
+import io.tamada.features.operations.command.NoWaitOption;
+import io.tamada.features.operations.command.OperationClient;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import io.tamada.rest.api.ApiJson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The command `tamada backup setup`. It stores the secrets and, if necessary, turns on
+/// `archive_mode`. The durable operation `backup-setup` does the rest.
+@Command(
+        name = "setup",
+        description = {
+            "Enable WAL archiving and scheduled backups, and take the first backup.",
+            "The S3 keys are read from $TAMADA_BACKUP_S3_KEY and $TAMADA_BACKUP_S3_SECRET, or from the terminal. Run the command again to change the keys or the repository."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamada backup setup --to /mnt/backup",
+            "  tamada backup setup --to s3://backups/pg --s3-region eu-west-1 --encrypt"
+        })
+final class SetupBackupCommand extends BackupSubcommand {
+
+    private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(60);
+    private static final double POLL_INTERVAL_SECONDS = 0.3;
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "REPOSITORY",
+            description = "A directory that every node has mounted, or s3://BUCKET/PATH.")
+    private String location = "";
+
+    @Mixin private RepositoryOptions options = new RepositoryOptions();
+
+    @Option(
+            names = "--encrypt",
+            description =
+                    "Encrypt the repository with the passphrase from $TAMADA_BACKUP_PASSPHRASE or from the terminal. Default: only if that variable is set.")
+    private boolean encrypt;
+
+    @Option(
+            names = "--replace-archive-command",
+            description = "Replace an archive_command of your own. Default: refuse the setup.")
+    private boolean replaceCommand;
+
+    @Option(
+            names = "--force",
+            description = "Do not ask before a rolling restart or a change of the repository.")
+    private boolean force;
+
+    @Mixin private NoWaitOption noWait = new NoWaitOption();
+
+    @Override
+    void run(ClusterBackups backups, DcsOptions store) throws CommandException {
+        Repository repository = options.repository(location);
+        boolean hasPassphrase =
+                !System.getenv().getOrDefault(RepositorySecrets.PASSPHRASE_VARIABLE, "").isEmpty();
+        RepositorySecrets secrets =
+                RepositoryOptions.secrets(repository, encrypt || hasPassphrase, dialogue());
+        var request = BackupSetupRequest.of(repository, replaceCommand);
+        if (BackupSetupOperation.plan(request, backups.view())
+                instanceof PlanResult.NotPossible(String reason)) {
+            throw new CommandException(1, reason);
+        }
+        List<MemberReadiness> members = readiness(backups);
+        List<String> obstacles = SetupRules.obstacles(members, replaceCommand);
+        if (!obstacles.isEmpty()) {
+            throw new CommandException(1, String.join("\n", obstacles));
+        }
+        Repository present = BackupSettings.of(backups.view().config()).repository();
+        if (present != null && !present.location().equals(repository.location())) {
+            confirm(
+                    "The cluster is backed up to %s. Those backups stay there, and no longer expire. Change the repository?"
+                            .formatted(present.location()));
+        }
+        if (!secrets.equals(RepositorySecrets.NONE)) {
+            repository = repository.withCredentials(storeSecrets(store, backups, secrets));
+        }
+        if (!SetupRules.needRestart(members).isEmpty()) {
+            turnOnArchiveMode(backups, members);
+        }
+        request = BackupSetupRequest.of(repository, replaceCommand);
+        ClusterView view = DcsOptions.read(backups.settings(), backups.scope()).view();
+        backups.run(
+                BackupSetupOperation.KIND,
+                request,
+                BackupSetupOperation.plan(request, view),
+                noWait);
+        if (!secrets.equals(RepositorySecrets.NONE)) {
+            print(
+                    "Keep a copy of %s outside the cluster. A restore on new machines needs it.\n"
+                            .formatted(
+                                    secrets.passphrase().isEmpty()
+                                            ? "the S3 secret key"
+                                            : "the passphrase"));
+        }
+    }
+
+    private static List<MemberReadiness> readiness(ClusterBackups backups) throws CommandException {
+        List<MemberReadiness> members = new ArrayList<>();
+        ApiClient api = backups.api();
+        for (Member member : backups.view().members()) {
+            String name = member.name().value();
+            members.add(
+                    switch (api.get(member, MemberReadiness.PATH, MemberReadiness.class)) {
+                        case ApiResult.Succeeded(var readiness) -> readiness;
+                        case ApiResult.Rejected(var problem) ->
+                                new MemberReadiness(
+                                        name,
+                                        problem.status() == 503
+                                                ? problem.detail()
+                                                : "The member runs Patroni or a release of Tamada without backups. Upgrade it.",
+                                        "",
+                                        "",
+                                        null);
+                        case ApiResult.Unanswered(var reason, _) ->
+                                new MemberReadiness(
+                                        name, "The agent is unreachable: " + reason, "", "", null);
+                    });
+        }
+        return members;
+    }
+
+    /// Returns the name of the new entry. The entries of earlier setups are removed, except for
+    /// the one in use.
+    private static String storeSecrets(
+            DcsOptions store, ClusterBackups backups, RepositorySecrets secrets)
+            throws CommandException {
+        AgentSettings agent = store.requireAgent();
+        if (!agent.scope().equals(backups.scope())) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "--cluster: found '%s', expected %s, because secrets can be stored only on a node of the cluster"
+                            .formatted(backups.scope(), agent.scope()));
+        }
+        try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
+            return RepositoryCredentials.store(
+                    SecretStores.ofCommand(agent, etcd),
+                    secrets,
+                    BackupSettings.of(backups.view().config()).repository());
+        } catch (SecretStoreException failure) {
+            throw new CommandException(1, String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private void turnOnArchiveMode(ClusterBackups backups, List<MemberReadiness> members)
+            throws CommandException {
+        List<String> names = SetupRules.needRestart(members);
+        confirm(
+                "archive_mode is off on %s, and turning it on requires a restart. Start a rolling restart%s?"
+                        .formatted(
+                                String.join(", ", names),
+                                members.size() > 1 ? ", which includes a switchover" : ""));
+        ObjectNode values = ApiJson.MAPPER.createObjectNode().put(SetupRules.ARCHIVE_MODE, "on");
+        if (members.stream()
+                .allMatch(it -> it.archiveCommand().equals(MemberReadiness.NO_COMMAND))) {
+            // With an empty command, WAL would accumulate if the setup failed.
+            values.put(SetupRules.ARCHIVE_COMMAND, ManagedArchiveCommand.NONE);
+        }
+        try (EtcdConnection etcd = DcsOptions.open(backups.settings())) {
+            backups.configEditor(etcd)
+                    .apply(values, OperatorIdentity.name(), "tamada backup setup");
+        } catch (BackupException failure) {
+            throw new CommandException(1, failure.reason());
+        }
+        try (var client = new OperationClient(backups.settings(), backups.scope(), this::print)) {
+            client.restartPendingMembers(awaitPendingRestart(backups, names));
+        }
+    }
+
+    /// A member that is restarted before it has read the change would keep the old value.
+    private static ClusterView awaitPendingRestart(ClusterBackups backups, List<String> names)
+            throws CommandException {
+        long endNanos = System.nanoTime() + RELOAD_TIMEOUT.toNanos();
+        do {
+            ClusterView view = DcsOptions.read(backups.settings(), backups.scope()).view();
+            if (view.members().stream()
+                    .filter(member -> names.contains(member.name().value()))
+                    .allMatch(member -> member.restart().changes().containsKey("archive_mode"))) {
+                return view;
+            }
+        } while (System.nanoTime() - endNanos < 0 && WatchOptions.slept(POLL_INTERVAL_SECONDS));
+        throw new CommandException(
+                1,
+                "Not every member has applied archive_mode within %d s. Check tamada list, and run this command again."
+                        .formatted(RELOAD_TIMEOUT.toSeconds()));
+    }
+
+    private void confirm(String question) throws CommandException {
+        if (!force && !dialogue().confirm(question)) {
+            throw new CommandException(1, "Backups were not set up.");
+        }
+    }
+}

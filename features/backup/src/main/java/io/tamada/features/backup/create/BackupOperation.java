@@ -1,0 +1,70 @@
+package io.tamada.features.backup.create;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.OperationParameters;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The operation `backup`, which takes a backup and then applies the retention period.
+public final class BackupOperation implements OperationKind {
+
+    public static final String KIND = "backup";
+
+    private final Map<String, StepAction> actions;
+
+    public BackupOperation(BackupServices services) {
+        actions =
+                Map.of(
+                        TakeBackupStep.ACTION,
+                        new TakeBackupStep(
+                                services, it -> OperationParameters.of(it, BackupRequest.class)),
+                        ExpireStep.ACTION,
+                        new ExpireStep(services));
+    }
+
+    public static PlanResult plan(BackupRequest request, ClusterView cluster) {
+        String problem = request.problem();
+        if (problem != null) {
+            return new PlanResult.InvalidParameters(problem);
+        } else if (BackupSettings.of(cluster.config()).repository() == null) {
+            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+        } else if (cluster.leaderMember() == null) {
+            return new PlanResult.NotPossible(
+                    "A backup is taken of the primary, but the cluster has no leader.");
+        }
+        return new PlanResult.Planned(
+                List.of(TakeBackupStep.planned("Take a backup"), ExpireStep.planned()),
+                Set.of(BackupServices.BACKUP_LOCK),
+                List.of());
+    }
+
+    @Override
+    public PlanResult plan(JsonNode parameters, ClusterView cluster) {
+        return OperationParameters.plan(
+                parameters, BackupRequest.class, request -> plan(request, cluster));
+    }
+
+    @Override
+    public String name() {
+        return KIND;
+    }
+
+    @Override
+    public Map<String, StepAction> actions() {
+        return actions;
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        return operation.steps().getFirst().message();
+    }
+}

@@ -1,0 +1,87 @@
+package io.tamada.features.backup.create;
+
+import io.tamada.core.time.Monotonic;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.BackupSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Starts the backups that are due. Only the leader does this, and the operation's lock prevents a
+/// former leader from running a second backup.
+public final class BackupScheduler {
+
+    public static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    /// Each read lists the whole archive, which costs money on S3.
+    private static final Duration CATALOG_MAX_AGE = Duration.ofMinutes(5);
+
+    private static final Duration UNREADABLE_RETRY_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration MIN_RETRY_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration MAX_RETRY_INTERVAL = Duration.ofHours(1);
+    private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
+
+    private final BackupServices services;
+    private final BooleanSupplier isArchiveComplete;
+
+    private Monotonic notBefore;
+    private Duration retryInterval = MIN_RETRY_INTERVAL;
+
+    /// @param isArchiveComplete whether archiving works and the primary has archived the WAL that
+    ///     its predecessor left. Until then, a gap may be temporary and a backup could not finish.
+    public BackupScheduler(BackupServices services, BooleanSupplier isArchiveComplete) {
+        this.services = services;
+        this.isArchiveComplete = isArchiveComplete;
+        this.notBefore = services.context().clock().now();
+    }
+
+    public void tick() throws InterruptedException {
+        BackupSettings settings = services.settings();
+        if (settings.repository() == null || !services.isPrimaryLeader()) {
+            return;
+        }
+        Monotonic now = services.context().clock().now();
+        try {
+            boolean hasFailed = services.catalogs().latest().problem() != null;
+            if (due(settings, hasFailed ? UNREADABLE_RETRY_INTERVAL : CATALOG_MAX_AGE) == null) {
+                retryInterval = MIN_RETRY_INTERVAL;
+                notBefore = now;
+            } else if (now.isAtOrAfter(notBefore) && isArchiveComplete.getAsBoolean()) {
+                start(settings, now);
+            }
+        } catch (BackupException failure) {
+            // The status, the metrics and doctor report a repository that cannot be read.
+            LOG.debug("No backup is started: {}", failure.reason());
+        }
+    }
+
+    private void start(BackupSettings settings, Monotonic now)
+            throws BackupException, InterruptedException {
+        notBefore = now.plus(UNREADABLE_RETRY_INTERVAL);
+        ScheduleRules.DueBackup due = due(settings, Duration.ZERO);
+        if (due == null) {
+            return;
+        }
+        String id =
+                services.startOperation(
+                        BackupOperation.KIND,
+                        new BackupRequest(due.full(), false, null),
+                        "schedule");
+        LOG.info("Started the backup operation {}, because {}", id, due.reason());
+        notBefore = now.plus(retryInterval);
+        Duration doubled = retryInterval.multipliedBy(2);
+        retryInterval = doubled.compareTo(MAX_RETRY_INTERVAL) < 0 ? doubled : MAX_RETRY_INTERVAL;
+    }
+
+    private ScheduleRules.@Nullable DueBackup due(BackupSettings settings, Duration maxAge)
+            throws BackupException, InterruptedException {
+        Catalog catalog = services.catalogs().require(maxAge);
+        return ScheduleRules.due(
+                settings, catalog, services.currentTimeline(catalog), Instant.now());
+    }
+}

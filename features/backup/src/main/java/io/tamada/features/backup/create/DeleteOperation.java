@@ -1,0 +1,130 @@
+package io.tamada.features.backup.create;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RecoveryWindow;
+import io.tamada.features.backup.catalog.RestoreTargets;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupStep;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.OperationParameters;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The operation `backup-delete`, which removes a backup and the backups that depend on it.
+public final class DeleteOperation extends BackupStep implements OperationKind {
+
+    public static final String KIND = "backup-delete";
+
+    private static final String ACTION = "delete";
+
+    /// The parameters of the operation.
+    public record DeleteRequest(@Nullable String label) {}
+
+    public DeleteOperation(BackupServices services) {
+        super(services);
+    }
+
+    public static PlanResult plan(DeleteRequest request, ClusterView cluster) {
+        String label = request.label();
+        if (label == null || !RestoreTargets.isLabel(label)) {
+            return new PlanResult.InvalidParameters(
+                    "label: found other text, expected a label that tamada backup list shows");
+        } else if (BackupSettings.of(cluster.config()).repository() == null) {
+            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+        }
+        return new PlanResult.Planned(
+                List.of(
+                        OperationStep.of(
+                                ACTION, label, "Delete the backup " + label, Duration.ofHours(6))),
+                Set.of(BackupServices.BACKUP_LOCK),
+                List.of());
+    }
+
+    /// Returns why the backup must not be deleted, or null if it may be.
+    static @Nullable String refusal(Catalog catalog, int timeline, String label) {
+        List<BackupEntry> remaining =
+                catalog.backups().stream()
+                        .filter(it -> !it.label().equals(label) && !it.references().contains(label))
+                        .toList();
+        Catalog afterwards =
+                new Catalog(
+                        catalog.systemId(),
+                        catalog.postgresMajor(),
+                        remaining,
+                        catalog.archive(),
+                        catalog.histories(),
+                        catalog.segmentSize());
+        boolean losesPresent =
+                RecoveryWindow.of(catalog, timeline).reachesEnd()
+                        && !RecoveryWindow.of(afterwards, timeline).reachesEnd();
+        return remaining.isEmpty() || losesPresent
+                ? "The cluster could not be restored without the backup %s. Run tamada backup create --full first."
+                        .formatted(label)
+                : null;
+    }
+
+    @Override
+    public PlanResult plan(JsonNode parameters, ClusterView cluster) {
+        return OperationParameters.plan(
+                parameters, DeleteRequest.class, request -> plan(request, cluster));
+    }
+
+    @Override
+    public String name() {
+        return KIND;
+    }
+
+    @Override
+    public Map<String, StepAction> actions() {
+        return Map.of(ACTION, this);
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        return operation.steps().getFirst().message();
+    }
+
+    @Override
+    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+            throws InterruptedException {
+        Catalog catalog;
+        try {
+            catalog = services.catalogs().require(Duration.ZERO);
+        } catch (BackupException failure) {
+            return StepCheck.fail(failure.reason());
+        }
+        String label = step.target();
+        if (catalog.backup(label) == null) {
+            return step.executed()
+                    ? StepCheck.done("The backup %s was deleted.".formatted(label))
+                    : StepCheck.fail("The repository has no backup %s.".formatted(label));
+        }
+        String refusal = refusal(catalog, services.currentTimeline(catalog), label);
+        return refusal == null ? StepCheck.execute("Deleting the files.") : StepCheck.fail(refusal);
+    }
+
+    @Override
+    protected void perform(DurableOperation operation, OperationStep step)
+            throws BackupException, InterruptedException {
+        var _ = services.pgBackRest().run(step.timeout(), "expire", "--set=" + step.target());
+        services.event(
+                EventKind.BACKUP_DELETED,
+                "The backup %s was deleted.".formatted(step.target()),
+                operation.actor());
+    }
+}

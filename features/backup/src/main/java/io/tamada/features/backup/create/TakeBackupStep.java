@@ -1,0 +1,141 @@
+package io.tamada.features.backup.create;
+
+import io.tamada.core.cluster.EventKind;
+import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupStep;
+import io.tamada.features.backup.report.ReadableUnits;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.postgres.server.Sessions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/// Takes a backup on the primary. The backup is annotated with the ID of the operation, so a member
+/// that takes over can tell whether it was completed. pgBackRest resumes an interrupted backup.
+public final class TakeBackupStep extends BackupStep {
+
+    public static final String ACTION = "take-backup";
+
+    /// The note of the operation that holds the label of the backup.
+    public static final String LABEL = "backup";
+
+    private final Function<DurableOperation, BackupRequest> request;
+
+    /// @param request derives the kind of backup from the operation that has this step.
+    public TakeBackupStep(
+            BackupServices services, Function<DurableOperation, BackupRequest> request) {
+        super(services);
+        this.request = request;
+    }
+
+    public static OperationStep planned(String description) {
+        return OperationStep.of(ACTION, "", description, PgBackRest.LONG_TIMEOUT);
+    }
+
+    @Override
+    public boolean canRunHere(DurableOperation operation, OperationStep step) {
+        return services.isPrimaryLeader();
+    }
+
+    @Override
+    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+            throws InterruptedException {
+        if (step.executed()) {
+            Catalog catalog;
+            try {
+                catalog = services.catalogs().require(Duration.ZERO);
+            } catch (BackupException failure) {
+                // The execution reports the cause, and is attempted only a few times.
+                return StepCheck.execute(failure.reason());
+            }
+            for (BackupEntry backup : catalog.backups()) {
+                if (operation.id().equals(backup.annotations().get(BackupEntry.OPERATION))) {
+                    return StepCheck.done(describe(backup)).noting(Map.of(LABEL, backup.label()));
+                }
+            }
+        }
+        return StepCheck.execute("%s is taking the backup.".formatted(services.name()));
+    }
+
+    @Override
+    protected void perform(DurableOperation operation, OperationStep step)
+            throws BackupException, InterruptedException {
+        try {
+            backUp(operation);
+        } catch (BackupException failure) {
+            if (step.failures() == 0) {
+                services.event(
+                        EventKind.BACKUP_FAILED,
+                        "A backup has failed: " + failure.reason(),
+                        operation.actor());
+            }
+            throw failure;
+        }
+        List<BackupEntry> backups = services.catalogs().require(Duration.ZERO).backups();
+        if (!backups.isEmpty()) {
+            services.event(
+                    EventKind.BACKUP_COMPLETED, describe(backups.getLast()), operation.actor());
+        }
+    }
+
+    private void backUp(DurableOperation operation) throws BackupException, InterruptedException {
+        BackupRequest wanted = request.apply(operation);
+        // An unreachable repository is noticed here, within a timeout of its own.
+        var _ = services.catalogs().require(Duration.ofSeconds(5));
+        List<String> arguments = new ArrayList<>();
+        arguments.add("backup");
+        arguments.add("--type=" + (wanted.full() || wanted.keep() ? "full" : "diff"));
+        arguments.add("--process-max=" + services.settings().processes());
+        arguments.add(annotation(BackupEntry.OPERATION, operation.id()));
+        arguments.add(annotation(BackupEntry.SEGMENT_SIZE, segmentSize()));
+        if (wanted.keep()) {
+            arguments.add(annotation(BackupEntry.KEEP, "true"));
+        }
+        if (wanted.note() != null && !wanted.note().isBlank()) {
+            arguments.add(annotation(BackupEntry.NOTE, wanted.note().strip()));
+        }
+        var _ =
+                services.runConnected(
+                        services.pgBackRest().withLowPriority(),
+                        PgBackRest.LONG_TIMEOUT,
+                        arguments);
+    }
+
+    private String segmentSize() throws BackupException {
+        try (Connection connection = services.connect(Duration.ofSeconds(5))) {
+            return Objects.requireNonNull(
+                    Sessions.one(
+                            connection,
+                            "SELECT setting FROM pg_catalog.pg_settings WHERE name = 'wal_segment_size'"));
+        } catch (SQLException failure) {
+            throw new BackupException("PostgreSQL cannot be queried: " + failure.getMessage());
+        }
+    }
+
+    private static String annotation(String key, String value) {
+        return "--annotation=" + key + "=" + value;
+    }
+
+    private static String describe(BackupEntry backup) {
+        return "The %s backup %s is complete: %s of data, stored in %s.%s"
+                .formatted(
+                        backup.isFull() ? "full" : "differential",
+                        backup.label(),
+                        ReadableUnits.bytes(backup.databaseBytes()),
+                        ReadableUnits.bytes(backup.storedBytes()),
+                        backup.hasPageErrors()
+                                ? " Some pages of the database have invalid checksums."
+                                : "");
+    }
+}

@@ -1,0 +1,130 @@
+package io.tamada.features.backup.member;
+
+import io.tamada.core.time.Monotonic;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.api.SecretStores;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.PgBackRestConfig;
+import io.tamada.features.backup.repository.PgBackRestProgram;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps this member's configuration of pgBackRest in line with the dynamic configuration.
+public final class LocalRepository {
+
+    public static final String NOT_CONFIGURED =
+            "The cluster has no backup repository. Run tamada backup setup.";
+
+    /// Deriving a key from a wrong cluster secret takes seconds, so it is not repeated at once.
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(15);
+
+    private record FailedAttempt(Repository repository, String reason, Monotonic retryAt) {}
+
+    private final FeatureContext context;
+
+    private volatile @Nullable PgBackRest configured;
+    private @Nullable FailedAttempt failed;
+
+    LocalRepository(FeatureContext context) {
+        this.context = context;
+    }
+
+    /// Returns the directory that holds the files of the backup feature.
+    public Path directory() {
+        return context.stateDirectory().resolve("backup");
+    }
+
+    /// Returns pgBackRest for the cluster's repository. If that has changed, this method first
+    /// writes the configuration file and the archive script.
+    synchronized PgBackRest current(@Nullable Repository repository) throws BackupException {
+        if (repository == null) {
+            throw new BackupException(NOT_CONFIGURED);
+        }
+        Path script = context.stateDirectory().resolve(ManagedArchiveCommand.SCRIPT);
+        PgBackRest known = configured;
+        if (known != null
+                && known.config().repository().equals(repository)
+                && Files.exists(known.configFile())
+                && Files.exists(script)) {
+            return known;
+        }
+        FailedAttempt last = failed;
+        if (last != null
+                && last.repository().equals(repository)
+                && context.clock().now().isBefore(last.retryAt())) {
+            throw new BackupException(last.reason());
+        }
+        String reason;
+        try {
+            PgBackRest fresh = prepare(repository, directory());
+            ArchiveScript.write(script, fresh);
+            configured = fresh;
+            return fresh;
+        } catch (IOException failure) {
+            reason = "%s cannot be written: %s".formatted(script, failure);
+        } catch (BackupException failure) {
+            reason = failure.reason();
+        }
+        failed = new FailedAttempt(repository, reason, context.clock().now().plus(RETRY_INTERVAL));
+        throw new BackupException(reason);
+    }
+
+    /// Whether the repository for which this member is configured has a passphrase.
+    public boolean isEncrypted() {
+        PgBackRest known = configured;
+        return known != null && !known.config().secrets().passphrase().isEmpty();
+    }
+
+    /// Returns pgBackRest for any repository, with a configuration file in the given directory.
+    public PgBackRest prepare(Repository repository, Path workDirectory) throws BackupException {
+        return PgBackRest.configure(
+                program(),
+                new PgBackRestConfig(
+                        repository,
+                        secrets(repository),
+                        context.settings().scope(),
+                        context.server().settings().dataDirectory()),
+                workDirectory);
+    }
+
+    /// Finds pgBackRest, and checks that it supports the version of the data directory.
+    public PgBackRestProgram program() throws BackupException {
+        PgBackRestProgram program = PgBackRestProgram.find();
+        Path versionFile = context.server().settings().dataDirectory().resolve("PG_VERSION");
+        try {
+            String version = DurableFiles.readOrNull(versionFile);
+            boolean isKnown = version != null && version.strip().matches("\\d{1,3}");
+            program.requireSupportFor(
+                    version != null && isKnown ? Integer.parseInt(version.strip()) : 0);
+        } catch (IOException failure) {
+            throw new BackupException("%s cannot be read: %s".formatted(versionFile, failure));
+        }
+        return program;
+    }
+
+    private RepositorySecrets secrets(Repository repository) throws BackupException {
+        if (repository.credentials().isEmpty()) {
+            return RepositorySecrets.NONE;
+        }
+        try {
+            String stored = SecretStores.ofAgent(context).get(repository.credentials());
+            if (stored == null) {
+                throw new BackupException(
+                        "The secret store has no keys for the repository %s. Run tamada backup setup again with the S3 keys and the passphrase."
+                                .formatted(repository.location()));
+            }
+            return RepositorySecrets.decode(stored);
+        } catch (SecretStoreException failure) {
+            throw new BackupException(String.valueOf(failure.getMessage()));
+        }
+    }
+}

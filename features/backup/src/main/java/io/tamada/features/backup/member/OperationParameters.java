@@ -1,0 +1,44 @@
+package io.tamada.features.backup.member;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Reads the parameters of an operation into a record.
+public final class OperationParameters {
+
+    private OperationParameters() {}
+
+    /// Reads the parameters of a stored operation, to which a later release may have added fields.
+    public static <T> T of(DurableOperation operation, Class<T> type) {
+        return ApiJson.MAPPER.convertValue(operation.parameters(), type);
+    }
+
+    /// Plans with the parameters of a request, or refuses them if a field is unknown or mistyped.
+    public static <T> PlanResult plan(
+            JsonNode parameters, Class<T> type, Function<T, PlanResult> planner) {
+        T request;
+        try {
+            request =
+                    ApiJson.MAPPER
+                            .readerFor(type)
+                            .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                            .readValue(parameters);
+        } catch (IOException _) {
+            var naming = PropertyNamingStrategies.SnakeCaseStrategy.INSTANCE;
+            return new PlanResult.InvalidParameters(
+                    "parameters: found an unknown field or a value of the wrong type, expected the fields "
+                            + Stream.of(type.getRecordComponents())
+                                    .map(field -> naming.translate(field.getName()))
+                                    .collect(Collectors.joining(", ")));
+        }
+        return planner.apply(request);
+    }
+}

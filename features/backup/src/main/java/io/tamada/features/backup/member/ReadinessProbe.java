@@ -1,0 +1,104 @@
+package io.tamada.features.backup.member;
+
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Determines the [MemberReadiness] of this member. The endpoint needs no credentials, so a result
+/// is reused for a moment.
+public final class ReadinessProbe {
+
+    private static final Duration MAX_AGE = Duration.ofMillis(500);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+
+    /// `SHOW archive_command` hides the command while `archive_mode` is off.
+    private static final String QUERY =
+            """
+            SELECT pg_catalog.current_setting('archive_mode'),
+                   coalesce(nullif(pg_catalog.current_setting('archive_command'), '(disabled)'),
+                            (SELECT setting FROM pg_catalog.pg_file_settings WHERE name = 'archive_command'
+                             ORDER BY seqno DESC LIMIT 1), ''),
+                   coalesce(pg_catalog.current_setting('archive_library', true), ''),
+                   (SELECT min(name) FROM pg_catalog.pg_file_settings
+                    WHERE name IN ('archive_command', 'archive_mode') AND sourcefile LIKE '%/postgresql.auto.conf')
+            """;
+
+    private final BackupServices services;
+
+    private @Nullable MemberReadiness latest;
+    private long latestNanos;
+
+    public ReadinessProbe(BackupServices services) {
+        this.services = services;
+    }
+
+    public synchronized MemberReadiness get() {
+        MemberReadiness result = latest;
+        if (result == null || System.nanoTime() - latestNanos > MAX_AGE.toNanos()) {
+            result = probe();
+            latest = result;
+            latestNanos = System.nanoTime();
+        }
+        return result;
+    }
+
+    private MemberReadiness probe() {
+        String problem;
+        try (Connection connection = services.connect(QUERY_TIMEOUT);
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(QUERY)) {
+            var _ = services.localRepository().program();
+            var _ = row.next();
+            return new MemberReadiness(
+                    services.name(),
+                    null,
+                    row.getString(1),
+                    classify(row.getString(2)),
+                    override(row.getString(3), row.getString(4)));
+        } catch (SQLException failure) {
+            problem = "PostgreSQL does not accept the agent's connection: " + failure.getMessage();
+        } catch (BackupException failure) {
+            problem = failure.reason();
+        }
+        return new MemberReadiness(services.name(), problem, "", "", null);
+    }
+
+    private String classify(String command) {
+        String managed =
+                ManagedArchiveCommand.resolve(
+                        ManagedArchiveCommand.ARCHIVE,
+                        services.context().server().settings().stateDirectory());
+        if (command.equals(managed)) {
+            return MemberReadiness.MANAGED_COMMAND;
+        }
+        return ManagedArchiveCommand.isNone(command)
+                ? MemberReadiness.NO_COMMAND
+                : MemberReadiness.CUSTOM_COMMAND;
+    }
+
+    private @Nullable String override(String library, @Nullable String altered) {
+        if (!library.isEmpty()) {
+            return "archive_library";
+        }
+        if (altered != null) {
+            return altered + " in postgresql.auto.conf (ALTER SYSTEM)";
+        }
+        Map<String, String> local = services.context().settings().postgresql().parameters();
+        for (String name : local.keySet()) {
+            boolean isOff = List.of("off", "false").contains(local.get(name));
+            if (name.equalsIgnoreCase("archive_command")
+                    || (name.equalsIgnoreCase("archive_mode") && isOff)) {
+                return "postgresql.parameters.%s in the node's configuration file".formatted(name);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,48 @@
+package io.tamada.features.backup.report;
+
+import io.tamada.features.backup.catalog.BackupEntry;
+import java.time.Instant;
+import java.util.List;
+
+/// One base backup.
+///
+/// @param type `full`, `diff` or `incr`.
+/// @param references the earlier backups that a restore of this backup also needs.
+/// @param databaseBytes the size of the data directory.
+/// @param storedBytes the space that this backup adds to the repository.
+/// @param keep whether the backup is exempt from the retention period.
+/// @param pageErrors whether a page of the database had an invalid checksum.
+public record BackupDocument(
+        String label,
+        String type,
+        Instant startedAt,
+        Instant finishedAt,
+        int timeline,
+        String firstSegment,
+        String lastSegment,
+        String stopLsn,
+        long databaseBytes,
+        long storedBytes,
+        List<String> references,
+        boolean keep,
+        boolean pageErrors,
+        String note) {
+
+    public static BackupDocument of(BackupEntry backup) {
+        return new BackupDocument(
+                backup.label(),
+                backup.type(),
+                backup.startedAt(),
+                backup.stoppedAt(),
+                backup.timeline(),
+                backup.firstSegment().toString(),
+                backup.lastSegment().toString(),
+                backup.stopLsn().toString(),
+                backup.databaseBytes(),
+                backup.storedBytes(),
+                backup.references(),
+                backup.isKept(),
+                backup.hasPageErrors(),
+                backup.note());
+    }
+}

@@ -1,0 +1,202 @@
+package io.tamada.features.backup.repository;
+
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.Tool;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Runs pgBackRest with one configuration file. An interrupt kills the running command, and so does
+/// the death of this process.
+public final class PgBackRest {
+
+    /// The limit for a command that reads or writes a few small files.
+    public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(20);
+
+    /// The limit for a command whose duration depends on the size of the database.
+    public static final Duration LONG_TIMEOUT = Duration.ofDays(7);
+
+    /// The exit code if another process of pgBackRest holds the lock.
+    public static final int LOCKED = 50;
+
+    private static final Pattern ERROR = Pattern.compile("ERROR: +\\[\\d+]: *");
+    private static final int MAX_MESSAGE_LENGTH = 600;
+
+    /// Reads the output of a command, which can be too large for the heap.
+    public interface OutputReader<T> {
+        T read(Path output) throws IOException;
+    }
+
+    private final PgBackRestProgram program;
+    private final PgBackRestConfig config;
+    private final Path workDirectory;
+    private final Map<String, String> variables;
+    private final boolean hasLowPriority;
+
+    private PgBackRest(
+            PgBackRestProgram program,
+            PgBackRestConfig config,
+            Path workDirectory,
+            Map<String, String> variables,
+            boolean hasLowPriority) {
+        this.program = program;
+        this.config = config;
+        this.workDirectory = workDirectory;
+        this.variables = Map.copyOf(variables);
+        this.hasLowPriority = hasLowPriority;
+    }
+
+    /// Creates the work directory, which only its owner can read, and writes the configuration
+    /// file into it.
+    public static PgBackRest configure(
+            PgBackRestProgram program, PgBackRestConfig config, Path workDirectory)
+            throws BackupException {
+        PgBackRest result = new PgBackRest(program, config, workDirectory, Map.of(), false);
+        try {
+            Files.createDirectories(
+                    workDirectory,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.replace(result.configFile(), config.text(workDirectory));
+        } catch (IOException failure) {
+            throw new BackupException(
+                    "%s cannot be written: %s".formatted(result.configFile(), failure));
+        }
+        return result;
+    }
+
+    /// Returns a runner whose commands also get these environment variables.
+    public PgBackRest withVariables(Map<String, String> others) {
+        return new PgBackRest(program, config, workDirectory, others, hasLowPriority);
+    }
+
+    /// Returns a runner whose commands leave processors and disks to PostgreSQL and the agent.
+    public PgBackRest withLowPriority() {
+        return new PgBackRest(program, config, workDirectory, variables, true);
+    }
+
+    public PgBackRestProgram program() {
+        return program;
+    }
+
+    public PgBackRestConfig config() {
+        return config;
+    }
+
+    public Path workDirectory() {
+        return workDirectory;
+    }
+
+    public Path configFile() {
+        return workDirectory.resolve("pgbackrest.conf");
+    }
+
+    /// Returns the program and the options that every command needs.
+    public List<String> commandPrefix() {
+        return List.of(
+                program.path().toString(),
+                "--config=" + configFile(),
+                "--stanza=" + config.stanza());
+    }
+
+    /// Runs a command whose output is small, and returns that output.
+    public String run(Duration timeout, String... arguments)
+            throws BackupException, InterruptedException {
+        return run(timeout, List.of(arguments));
+    }
+
+    public String run(Duration timeout, List<String> arguments)
+            throws BackupException, InterruptedException {
+        return run(
+                timeout,
+                arguments,
+                output -> new String(Files.readAllBytes(output), StandardCharsets.UTF_8));
+    }
+
+    /// @param arguments the name of the command, followed by its options and parameters.
+    public <T> T run(Duration timeout, List<String> arguments, OutputReader<T> reader)
+            throws BackupException, InterruptedException {
+        String name = "pgbackrest " + arguments.getFirst();
+        Path output = workDirectory.resolve("output-" + UUID.randomUUID());
+        try {
+            Tool tool = Tool.start(commandLine(arguments), environment(), workDirectory, output);
+            try {
+                if (!tool.await(timeout)) {
+                    throw new BackupException(
+                            "%s has not finished within %d s. The repository %s may be unreachable."
+                                    .formatted(
+                                            name,
+                                            timeout.toSeconds(),
+                                            config.repository().location()));
+                }
+            } finally {
+                tool.kill();
+            }
+            int code = tool.result().exitCode();
+            if (code != 0) {
+                throw new BackupException(
+                        "%s has failed with exit code %d: %s".formatted(name, code, error(output)),
+                        code);
+            }
+            return reader.read(output);
+        } catch (IOException failure) {
+            throw new BackupException(
+                    config.secrets().redact("%s has failed: %s".formatted(name, failure)));
+        } finally {
+            boolean _ = output.toFile().delete();
+        }
+    }
+
+    private List<String> commandLine(List<String> arguments) {
+        // The signal is sent when the calling thread ends, and that thread waits for the command.
+        List<String> line = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
+        if (hasLowPriority) {
+            line.addAll(List.of("nice", "-n", "10", "ionice", "-t", "-c", "2", "-n", "7"));
+        }
+        line.addAll(commandPrefix());
+        // Both streams go to one file, so a command that succeeds must not print a log line.
+        line.addAll(List.of("--log-level-console=off", "--log-level-stderr=error"));
+        line.addAll(arguments);
+        return line;
+    }
+
+    private Map<String, String> environment() {
+        Map<String, String> environment = CleanEnvironment.forTool();
+        // These variables would override the configuration file.
+        environment.keySet().removeIf(name -> name.startsWith("PGBACKREST_"));
+        environment.putAll(variables);
+        return environment;
+    }
+
+    private String error(Path output) throws IOException {
+        try (InputStream in = Files.newInputStream(output)) {
+            return summarize(new String(in.readNBytes(16_384), StandardCharsets.UTF_8));
+        }
+    }
+
+    /// Returns an error of pgBackRest as one line, without secrets and without the headers of a
+    /// failed request.
+    public String summarize(String text) {
+        Matcher error = ERROR.matcher(text);
+        String line =
+                config.secrets()
+                        .redact(error.find() ? text.substring(error.end()) : text)
+                        .replaceFirst("(?s)\\*\\*\\* (Path|URI)/Query.*?(?=<Code>|\\z)", "")
+                        .replaceAll("\\s+", " ")
+                        .strip();
+        return line.length() <= MAX_MESSAGE_LENGTH
+                ? line
+                : line.substring(0, MAX_MESSAGE_LENGTH) + "...";
+    }
+}

@@ -1,0 +1,173 @@
+package io.tamada.features.backup.settings;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
+import io.tamada.platform.settings.SettingValues;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of backups that are in effect.
+///
+/// @param repository null if backups are not configured.
+/// @param processes the number of processes of a backup or a restore.
+public record BackupSettings(
+        @Nullable Repository repository,
+        String schedule,
+        String fullSchedule,
+        ZoneId timeZone,
+        Duration retention,
+        int processes) {
+
+    private static final SettingType<String> CRON =
+            SettingType.checkedText(
+                    "cron schedule",
+                    "off, or the five fields of a crontab such as \"0 2 * * *\", with * for the day of the month or for the day of the week",
+                    CronSchedule::isValid);
+
+    public static final SettingDefinition<String> REPOSITORY =
+            SettingDefinition.cluster(
+                            "tamada.backup.repository",
+                            SettingType.checkedText(
+                                    "path or URL",
+                                    Repository.EXPECTED_LOCATION,
+                                    Repository::isLocation))
+                    .protect()
+                    .describedAs(
+                            "Names the directory or the `s3://BUCKET/PATH` that holds the backups and the WAL archive. Set it with `tamada backup setup`, which also prepares the repository.");
+
+    public static final SettingDefinition<String> S3_ENDPOINT =
+            SettingDefinition.cluster(
+                            "tamada.backup.s3_endpoint",
+                            SettingType.checkedText(
+                                    "host:port",
+                                    Repository.EXPECTED_ENDPOINT,
+                                    Repository::isEndpoint))
+                    .withDerivedDefault("Amazon S3 in the region")
+                    .protect()
+                    .describedAs(
+                            "Names the server of an S3-compatible store. It must support HTTPS.");
+
+    public static final SettingDefinition<String> S3_REGION =
+            SettingDefinition.cluster(
+                            "tamada.backup.s3_region",
+                            SettingType.checkedText(
+                                    "text", "a name such as us-east-1", Repository::isRegion))
+                    .withDefault(Repository.DEFAULT_REGION)
+                    .protect()
+                    .describedAs("Names the region of the S3 bucket.");
+
+    public static final SettingDefinition<String> S3_URI_STYLE =
+            SettingDefinition.cluster(
+                            "tamada.backup.s3_uri_style", SettingType.words("host", "path"))
+                    .withDefault("host")
+                    .protect()
+                    .describedAs(
+                            "Determines whether the name of the S3 bucket is part of the host name or of the path.");
+
+    public static final SettingDefinition<String> S3_CA_FILE =
+            SettingDefinition.cluster(
+                            "tamada.backup.s3_ca_file",
+                            SettingType.checkedText(
+                                    "path", "an absolute path", Repository::isAbsolutePath))
+                    .withDerivedDefault("the system's CA certificates")
+                    .protect()
+                    .describedAs(
+                            "Names the CA certificate that verifies the S3 server. The file must exist on every node.");
+
+    public static final SettingDefinition<String> CREDENTIALS =
+            SettingDefinition.cluster("tamada.backup.credentials", SettingType.TEXT)
+                    .protect()
+                    .describedAs(
+                            "Names the entry of the secret store that holds the S3 keys and the passphrase. `tamada backup setup` sets it. The name is not a secret.");
+
+    public static final SettingDefinition<String> SCHEDULE =
+            SettingDefinition.cluster("tamada.backup.schedule", CRON)
+                    .withDefault("0 2 * * *")
+                    .describedAs(
+                            "Determines when a differential backup is taken, as in a crontab, or is `off`. A backup that was missed or interrupted is made up.");
+
+    public static final SettingDefinition<String> FULL_SCHEDULE =
+            SettingDefinition.cluster("tamada.backup.full_schedule", CRON)
+                    .withDefault("0 2 * * 0")
+                    .describedAs(
+                            "Determines when a full backup is taken, as in a crontab, or is `off`. Backups expire only after a later full backup has been taken.");
+
+    public static final SettingDefinition<String> TIME_ZONE =
+            SettingDefinition.cluster(
+                            "tamada.backup.time_zone",
+                            SettingType.checkedText(
+                                    "time zone",
+                                    "a time zone such as UTC or Europe/Berlin",
+                                    name -> zone(name) != null))
+                    .withDefault("UTC")
+                    .describedAs("Sets the time zone of the schedules, such as `Europe/Berlin`.");
+
+    public static final SettingDefinition<Duration> RETENTION =
+            SettingDefinition.cluster("tamada.backup.retention", SettingType.POSITIVE_DURATION)
+                    .withDefault(Duration.ofDays(7))
+                    .protect()
+                    .describedAs(
+                            "Sets how far back the cluster can be restored, such as `30d`. Backups and WAL that this period does not need are removed after each backup.");
+
+    public static final SettingDefinition<Integer> PROCESSES =
+            SettingDefinition.cluster("tamada.backup.processes", SettingType.integer(1, 64))
+                    .withDefault(2)
+                    .describedAs(
+                            "Sets the number of processes that compress and copy files in a backup or a restore.");
+
+    public static final List<SettingDefinition<?>> DEFINITIONS =
+            List.of(
+                    REPOSITORY,
+                    S3_ENDPOINT,
+                    S3_REGION,
+                    S3_URI_STYLE,
+                    S3_CA_FILE,
+                    CREDENTIALS,
+                    SCHEDULE,
+                    FULL_SCHEDULE,
+                    TIME_ZONE,
+                    RETENTION,
+                    PROCESSES);
+
+    /// @param config null if the cluster has no dynamic configuration.
+    public static BackupSettings of(@Nullable ClusterConfig config) {
+        SettingValues values =
+                ClusterConfigCodec.values(
+                        Objects.requireNonNullElse(config, ClusterConfig.DEFAULTS));
+        String location = values.find(REPOSITORY);
+        return new BackupSettings(
+                location == null
+                        ? null
+                        : new Repository(
+                                location,
+                                Objects.requireNonNullElse(values.find(S3_ENDPOINT), ""),
+                                values.get(S3_REGION),
+                                values.get(S3_URI_STYLE),
+                                Objects.requireNonNullElse(values.find(S3_CA_FILE), ""),
+                                Objects.requireNonNullElse(values.find(CREDENTIALS), "")),
+                values.get(SCHEDULE),
+                values.get(FULL_SCHEDULE),
+                Objects.requireNonNull(zone(values.get(TIME_ZONE))),
+                values.get(RETENTION),
+                values.get(PROCESSES));
+    }
+
+    private static @Nullable ZoneId zone(String name) {
+        try {
+            return ZoneId.of(name);
+        } catch (DateTimeException _) {
+            return ZoneId.getAvailableZoneIds().stream()
+                    .filter(name::equalsIgnoreCase)
+                    .findFirst()
+                    .map(ZoneId::of)
+                    .orElse(null);
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.tamada.features.backup.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
+import io.tamada.features.backup.create.BackupRequest;
+import io.tamada.features.backup.create.TakeBackupStep;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupStep;
+import io.tamada.features.backup.member.OperationParameters;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.PlanResult;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The operation `backup-setup`. It checks the members and the repository, enables archiving, and
+/// takes the first backup. If a step fails, the cluster returns to its previous configuration.
+public final class BackupSetupOperation implements OperationKind {
+
+    public static final String KIND = "backup-setup";
+
+    private static final String CHECK_MEMBERS = "check-members";
+    private static final String AWAIT_ARCHIVING = "await-archiving";
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
+
+    private final Map<String, StepAction> actions;
+
+    public BackupSetupOperation(BackupServices services) {
+        actions =
+                Map.of(
+                        CHECK_MEMBERS,
+                        new CheckMembersStep(services),
+                        RepositoryProbeStep.ACTION,
+                        new RepositoryProbeStep(services),
+                        CreateStanzaStep.ACTION,
+                        new CreateStanzaStep(services),
+                        EnableArchivingStep.ACTION,
+                        new EnableArchivingStep(services),
+                        AWAIT_ARCHIVING,
+                        new AwaitArchivingStep(services),
+                        // pgBackRest takes a full backup if the repository has none.
+                        TakeBackupStep.ACTION,
+                        new TakeBackupStep(services, _ -> new BackupRequest(false, false, null)));
+    }
+
+    public static PlanResult plan(BackupSetupRequest request, ClusterView cluster) {
+        String problem = request.target().problem();
+        Member leader = cluster.leaderMember();
+        if (problem != null) {
+            return new PlanResult.InvalidParameters(problem);
+        } else if (leader == null || leader.role() != MemberRole.PRIMARY) {
+            return new PlanResult.NotPossible(
+                    "Backups are taken of the primary, but the cluster has no primary.");
+        }
+        List<OperationStep> steps = new ArrayList<>();
+        steps.add(step(CHECK_MEMBERS, "", "Check the members"));
+        for (Member member : cluster.members()) {
+            String name = member.name().value();
+            steps.add(step(RepositoryProbeStep.ACTION, name, "Test the repository from " + name));
+        }
+        steps.add(step(CreateStanzaStep.ACTION, "", "Prepare the repository"));
+        steps.add(step(EnableArchivingStep.ACTION, "", "Enable WAL archiving"));
+        steps.add(step(AWAIT_ARCHIVING, "", "Wait for the members"));
+        steps.add(TakeBackupStep.planned("Take a backup"));
+        return new PlanResult.Planned(steps, Set.of(BackupServices.BACKUP_LOCK), List.of());
+    }
+
+    private static OperationStep step(String action, String target, String description) {
+        return OperationStep.of(action, target, description, STEP_TIMEOUT);
+    }
+
+    @Override
+    public PlanResult plan(JsonNode parameters, ClusterView cluster) {
+        return OperationParameters.plan(
+                parameters, BackupSetupRequest.class, request -> plan(request, cluster));
+    }
+
+    @Override
+    public String name() {
+        return KIND;
+    }
+
+    @Override
+    public Map<String, StepAction> actions() {
+        return actions;
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        return "The cluster is backed up to %s."
+                .formatted(CandidateRepository.of(operation).location());
+    }
+
+    private static List<MemberReadiness> readiness(BackupServices services) throws BackupException {
+        List<MemberReadiness> members = new ArrayList<>();
+        for (Member member : services.view().members()) {
+            members.add(services.query(member, MemberReadiness.PATH, MemberReadiness.class));
+        }
+        return members;
+    }
+
+    private static final class CheckMembersStep extends BackupStep {
+
+        CheckMembersStep(BackupServices services) {
+            super(services);
+        }
+
+        @Override
+        protected StepCheck inspect(DurableOperation operation, OperationStep step)
+                throws BackupException {
+            List<MemberReadiness> members = readiness(services);
+            var request = OperationParameters.of(operation, BackupSetupRequest.class);
+            List<String> obstacles =
+                    new ArrayList<>(SetupRules.obstacles(members, request.replaceArchiveCommand()));
+            List<String> off = SetupRules.needRestart(members);
+            if (!off.isEmpty()) {
+                obstacles.add(
+                        "archive_mode is off on %s. Run tamada backup setup, which restarts the servers."
+                                .formatted(String.join(", ", off)));
+            }
+            return obstacles.isEmpty()
+                    ? StepCheck.done("Every member can run pgBackRest.")
+                    : StepCheck.fail(String.join(" ", obstacles));
+        }
+    }
+
+    /// Waits on the primary, which takes the backup next, until every running server has the
+    /// command. A server that is not running gets the command before it starts.
+    private static final class AwaitArchivingStep extends BackupStep {
+
+        AwaitArchivingStep(BackupServices services) {
+            super(services);
+        }
+
+        @Override
+        public boolean canRunHere(DurableOperation operation, OperationStep step) {
+            return services.isPrimaryLeader();
+        }
+
+        @Override
+        protected StepCheck inspect(DurableOperation operation, OperationStep step)
+                throws BackupException {
+            if (!CandidateRepository.of(operation).equals(services.settings().repository())) {
+                return StepCheck.waiting("Waiting for the new configuration.");
+            }
+            var _ = services.pgBackRest();
+            for (MemberReadiness member : readiness(services)) {
+                if (member.problem() == null
+                        && !member.archiveCommand().equals(MemberReadiness.MANAGED_COMMAND)) {
+                    return StepCheck.waiting(
+                            "Waiting for %s to apply the archive_command."
+                                    .formatted(member.member()));
+                }
+            }
+            return StepCheck.done("Every member has the archive_command.");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.tamada.features.backup.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupStep;
+import io.tamada.features.backup.member.DynamicConfigEditor;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the repository and the archive parameters into the dynamic configuration. The undo action
+/// restores the previous values.
+final class EnableArchivingStep extends BackupStep {
+
+    static final String ACTION = "enable-archiving";
+
+    /// The previous values are kept in a record, because everybody can read the notes of an
+    /// operation, and a user's `archive_command` may contain a password.
+    private static final String PREVIOUS = "before-setup";
+
+    private record PreviousValues(String operation, JsonNode values) {}
+
+    EnableArchivingStep(BackupServices services) {
+        super(services);
+    }
+
+    @Override
+    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+            throws BackupException {
+        return step.executed() && isInEffect(wanted(operation))
+                ? StepCheck.done("The dynamic configuration names the repository.")
+                : StepCheck.execute("Changing the dynamic configuration.");
+    }
+
+    @Override
+    protected void perform(DurableOperation operation, OperationStep step) throws BackupException {
+        ObjectNode wanted = wanted(operation);
+        if (previous(operation) == null) {
+            services.records().write(PREVIOUS, new PreviousValues(operation.id(), present(wanted)));
+        }
+        editor().apply(wanted, operation.actor(), "tamada backup setup");
+    }
+
+    @Override
+    public StepAction undo() {
+        return new BackupStep(services) {
+            @Override
+            protected StepCheck inspect(DurableOperation operation, OperationStep step)
+                    throws BackupException {
+                JsonNode previous = previous(operation);
+                return previous == null || isInEffect(previous)
+                        ? StepCheck.done("The previous configuration is in effect.")
+                        : StepCheck.execute("Restoring the previous configuration.");
+            }
+
+            @Override
+            protected void perform(DurableOperation operation, OperationStep step)
+                    throws BackupException {
+                JsonNode previous = previous(operation);
+                if (previous != null) {
+                    editor().apply(previous, operation.actor(), "the undo of tamada backup setup");
+                }
+            }
+        };
+    }
+
+    private ObjectNode wanted(DurableOperation operation) throws BackupException {
+        return SetupRules.allSettings(
+                CandidateRepository.of(operation),
+                editor().values(List.of(SetupRules.ARCHIVE_MODE, SetupRules.ARCHIVE_TIMEOUT)));
+    }
+
+    private @Nullable JsonNode previous(DurableOperation operation) throws BackupException {
+        PreviousValues stored = services.records().read(PREVIOUS, PreviousValues.class);
+        return stored != null && stored.operation().equals(operation.id()) ? stored.values() : null;
+    }
+
+    private boolean isInEffect(JsonNode values) throws BackupException {
+        return present(values).equals(values);
+    }
+
+    private ObjectNode present(JsonNode values) throws BackupException {
+        return editor().values(values.propertyStream().map(Map.Entry::getKey).toList());
+    }
+
+    private DynamicConfigEditor editor() throws BackupException {
+        return new DynamicConfigEditor(services.controlStore());
+    }
+}

@@ -1,0 +1,123 @@
+package io.tamada.features.backup.setup;
+
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.BackupStep;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepCheck;
+import io.tamada.features.operations.model.StepState;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/// Checks on one member that it can write to the repository, and that it sees what the members
+/// before it have written. A directory that is not mounted on every node fails this check.
+final class RepositoryProbeStep extends BackupStep {
+
+    static final String ACTION = "probe-repository";
+
+    RepositoryProbeStep(BackupServices services) {
+        super(services);
+    }
+
+    /// Returns the directory in the repository that holds the probe files of an operation.
+    static String directory(DurableOperation operation) {
+        return "tamada-probe-" + operation.id();
+    }
+
+    @Override
+    public boolean canRunHere(DurableOperation operation, OperationStep step) {
+        return isTargetOrTargetIsGone(step);
+    }
+
+    @Override
+    protected StepCheck inspect(DurableOperation operation, OperationStep step)
+            throws InterruptedException {
+        if (!step.target().equals(services.name())) {
+            return StepCheck.skip(
+                    step.target() + " has stopped. It configures itself when it returns.");
+        }
+        List<String> files;
+        try {
+            files =
+                    CandidateRepository.use(
+                            services,
+                            operation,
+                            it ->
+                                    it.run(
+                                                    PgBackRest.SHORT_TIMEOUT,
+                                                    "repo-ls",
+                                                    directory(operation))
+                                            .lines()
+                                            .toList());
+        } catch (BackupException failure) {
+            return StepCheck.fail(failure.reason());
+        }
+        for (int i = 0; i < operation.currentIndex(); i++) {
+            OperationStep earlier = operation.steps().get(i);
+            if (earlier.action().equals(ACTION)
+                    && earlier.state() == StepState.DONE
+                    && !files.contains(Integer.toString(i))) {
+                return StepCheck.fail(
+                        "%s does not see the file that %s has written to %s. Every node must mount the same shared directory at this path."
+                                .formatted(
+                                        step.target(),
+                                        earlier.target(),
+                                        CandidateRepository.of(operation).location()));
+            }
+        }
+        return files.contains(Integer.toString(operation.currentIndex()))
+                ? StepCheck.done(step.target() + " can read and write the repository.")
+                : StepCheck.execute("Writing a test file.");
+    }
+
+    @Override
+    protected void perform(DurableOperation operation, OperationStep step)
+            throws BackupException, InterruptedException {
+        String file = directory(operation) + "/" + operation.currentIndex();
+        var _ =
+                CandidateRepository.use(
+                        services,
+                        operation,
+                        it -> it.run(PgBackRest.SHORT_TIMEOUT, "repo-put", file));
+    }
+
+    /// The test files are empty, so a repository that is unreachable may keep them.
+    @Override
+    public StepAction undo() {
+        return new BackupStep(services) {
+            @Override
+            public boolean canRunHere(DurableOperation operation, OperationStep step) {
+                return isTargetOrTargetIsGone(step);
+            }
+
+            @Override
+            protected StepCheck inspect(DurableOperation operation, OperationStep step)
+                    throws InterruptedException {
+                removeFiles(services, operation);
+                return StepCheck.done(step.message());
+            }
+        };
+    }
+
+    static void removeFiles(BackupServices services, DurableOperation operation)
+            throws InterruptedException {
+        try {
+            var _ =
+                    CandidateRepository.use(
+                            services,
+                            operation,
+                            it ->
+                                    it.run(
+                                            PgBackRest.SHORT_TIMEOUT,
+                                            "repo-rm",
+                                            "--recurse",
+                                            directory(operation)));
+        } catch (BackupException failure) {
+            LoggerFactory.getLogger(RepositoryProbeStep.class)
+                    .debug("The test files were not removed: {}", failure.reason());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.tamada.features.backup.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import io.tamada.rest.api.ApiJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the members allow backups to be set up, and which settings that requires.
+public final class SetupRules {
+
+    public static final String ARCHIVE_MODE = "postgresql.parameters.archive_mode";
+    public static final String ARCHIVE_COMMAND = "postgresql.parameters.archive_command";
+    public static final String ARCHIVE_TIMEOUT = "postgresql.parameters.archive_timeout";
+
+    /// An idle cluster archives its latest commits after this many seconds at the latest.
+    private static final int DEFAULT_ARCHIVE_TIMEOUT = 60;
+
+    private SetupRules() {}
+
+    /// Returns what prevents the setup, apart from `archive_mode`, in whole sentences.
+    public static List<String> obstacles(List<MemberReadiness> members, boolean replaceCommand) {
+        List<String> obstacles = new ArrayList<>();
+        for (MemberReadiness member : members) {
+            if (member.problem() != null) {
+                obstacles.add(member.member() + ": " + member.problem());
+            } else if (member.override() != null) {
+                obstacles.add(
+                        "%s: %s overrides the archive settings of the cluster. Remove it, and run tamada reload."
+                                .formatted(member.member(), member.override()));
+            }
+        }
+        List<String> custom =
+                names(members, it -> it.archiveCommand().equals(MemberReadiness.CUSTOM_COMMAND));
+        if (!custom.isEmpty() && !replaceCommand) {
+            obstacles.add(
+                    "An archive_command of your own is in effect on %s. To replace it, which ends your present archive, add --replace-archive-command."
+                            .formatted(String.join(", ", custom)));
+        }
+        return obstacles;
+    }
+
+    /// Returns the members whose server must be restarted with `archive_mode` on.
+    public static List<String> needRestart(List<MemberReadiness> members) {
+        return names(members, member -> member.archiveMode().equals("off"));
+    }
+
+    /// Returns the settings that make the cluster use a repository, for [DynamicConfigEditor].
+    ///
+    /// @param repository null to stop archiving and taking backups.
+    public static ObjectNode repositorySettings(@Nullable Repository repository) {
+        ObjectNode values = ApiJson.MAPPER.createObjectNode();
+        Repository s3 = repository != null && repository.isS3() ? repository : null;
+        put(values, BackupSettings.REPOSITORY, repository == null ? "" : repository.location());
+        put(values, BackupSettings.CREDENTIALS, repository == null ? "" : repository.credentials());
+        put(values, BackupSettings.S3_ENDPOINT, s3 == null ? "" : s3.s3Endpoint());
+        put(values, BackupSettings.S3_REGION, s3 == null ? "" : s3.s3Region());
+        put(values, BackupSettings.S3_URI_STYLE, s3 == null ? "" : s3.s3UriStyle());
+        put(values, BackupSettings.S3_CA_FILE, s3 == null ? "" : s3.s3CaFile());
+        return values.put(
+                ARCHIVE_COMMAND,
+                repository == null ? ManagedArchiveCommand.NONE : ManagedArchiveCommand.ARCHIVE);
+    }
+
+    /// Returns [#repositorySettings], and the parameters for archiving that are not set yet.
+    ///
+    /// @param present the values of [#ARCHIVE_MODE] and [#ARCHIVE_TIMEOUT].
+    public static ObjectNode allSettings(Repository repository, JsonNode present) {
+        ObjectNode values = repositorySettings(repository);
+        if (!present.path(ARCHIVE_MODE).asText().equals("always")) {
+            values.put(ARCHIVE_MODE, "on");
+        }
+        if (!present.hasNonNull(ARCHIVE_TIMEOUT)) {
+            values.put(ARCHIVE_TIMEOUT, DEFAULT_ARCHIVE_TIMEOUT);
+        }
+        return values;
+    }
+
+    private static void put(ObjectNode values, SettingDefinition<?> setting, String value) {
+        var _ = value.isEmpty() ? values.putNull(setting.key()) : values.put(setting.key(), value);
+    }
+
+    private static List<String> names(
+            List<MemberReadiness> members, Predicate<MemberReadiness> matches) {
+        return members.stream().filter(matches).map(MemberReadiness::member).toList();
+    }
+}
