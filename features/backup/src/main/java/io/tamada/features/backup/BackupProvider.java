@@ -11,7 +11,6 @@ import io.tamada.features.backup.command.BackupCommand;
 import io.tamada.features.backup.command.RestoreCommand;
 import io.tamada.features.backup.monitoring.BackupChecks;
 import io.tamada.features.backup.proof.ProofSettings;
-import io.tamada.features.backup.rebuild.RebuildSettings;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.setup.InitialBackupSettings;
 import io.tamada.platform.settings.SettingDefinition;
@@ -37,7 +36,6 @@ public final class BackupProvider implements FeatureProvider {
         all.addAll(ArchiveSettings.DEFINITIONS);
         all.addAll(ProofSettings.DEFINITIONS);
         all.addAll(InitialBackupSettings.DEFINITIONS);
-        all.addAll(RebuildSettings.DEFINITIONS);
         all.add(SecretStores.SECRET_FILE);
         return all;
     }

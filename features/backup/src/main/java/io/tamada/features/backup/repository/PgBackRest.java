@@ -1,7 +1,9 @@
 package io.tamada.features.backup.repository;
 
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Runs pgBackRest with one configuration file. An interrupt kills the running command, and so does
 /// the death of this process.
@@ -43,18 +46,21 @@ public final class PgBackRest {
     private final Path workDirectory;
     private final Map<String, String> variables;
     private final boolean hasLowPriority;
+    private final @Nullable UnixUser user;
 
     private PgBackRest(
             PgBackRestProgram program,
             PgBackRestConfig config,
             Path workDirectory,
             Map<String, String> variables,
-            boolean hasLowPriority) {
+            boolean hasLowPriority,
+            @Nullable UnixUser user) {
         this.program = program;
         this.config = config;
         this.workDirectory = workDirectory;
         this.variables = Map.copyOf(variables);
         this.hasLowPriority = hasLowPriority;
+        this.user = user;
     }
 
     /// Creates the work directory, which only its owner can read, and writes the configuration
@@ -62,7 +68,7 @@ public final class PgBackRest {
     public static PgBackRest configure(
             PgBackRestProgram program, PgBackRestConfig config, Path workDirectory)
             throws BackupException {
-        PgBackRest result = new PgBackRest(program, config, workDirectory, Map.of(), false);
+        PgBackRest result = new PgBackRest(program, config, workDirectory, Map.of(), false, null);
         try {
             Files.createDirectories(
                     workDirectory,
@@ -78,12 +84,18 @@ public final class PgBackRest {
 
     /// Returns a runner whose commands also get these environment variables.
     public PgBackRest withVariables(Map<String, String> others) {
-        return new PgBackRest(program, config, workDirectory, others, hasLowPriority);
+        return new PgBackRest(program, config, workDirectory, others, hasLowPriority, user);
     }
 
     /// Returns a runner whose commands leave processors and disks to PostgreSQL and the agent.
     public PgBackRest withLowPriority() {
-        return new PgBackRest(program, config, workDirectory, variables, true);
+        return new PgBackRest(program, config, workDirectory, variables, true, user);
+    }
+
+    /// Returns a runner whose commands run as another user, which only root can do. That user must
+    /// be able to read the configuration file, and to write to `lock` and `spool` next to it.
+    public PgBackRest asUser(@Nullable UnixUser other) {
+        return new PgBackRest(program, config, workDirectory, variables, hasLowPriority, other);
     }
 
     public PgBackRestProgram program() {
@@ -160,7 +172,8 @@ public final class PgBackRest {
 
     private List<String> commandLine(List<String> arguments) {
         // The signal is sent when the calling thread ends, and that thread waits for the command.
-        List<String> line = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
+        List<String> line =
+                new ArrayList<>(ShortCommand.as(user, "setpriv", "--pdeathsig", "KILL"));
         if (hasLowPriority) {
             line.addAll(List.of("nice", "-n", "10", "ionice", "-t", "-c", "2", "-n", "7"));
         }
