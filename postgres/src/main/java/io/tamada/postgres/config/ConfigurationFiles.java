@@ -127,10 +127,15 @@ public final class ConfigurationFiles {
     String mainText(ServerParameters parameters, @Nullable String customConf, Recovery recovery)
             throws IOException {
         StringBuilder text = new StringBuilder(HEADER);
+        SortedMap<String, String> overriding = new TreeMap<>(parameters.all());
+        // The command that discards WAL must not override a real one in the included file.
+        if (overriding.remove("archive_command", ManagedArchiveCommand.NONE)) {
+            line(text, "archive_command", ManagedArchiveCommand.NONE);
+        }
         text.append("include ")
                 .append(quoted(customConf == null ? BASE : customConf))
                 .append("\n\n");
-        for (Map.Entry<String, String> parameter : parameters.all().entrySet()) {
+        for (Map.Entry<String, String> parameter : overriding.entrySet()) {
             line(text, parameter.getKey(), parameter.getValue());
         }
         SortedMap<String, String> own = recovery.settings();

@@ -147,6 +147,10 @@ public record ServerParameters(
         all.putAll(wanted);
         all.putAll(local);
         legacyWalKeepSize(all);
+        if (!all.getOrDefault("archive_library", "").isEmpty()) {
+            // From PostgreSQL 16 on, the archiver fails if both parameters are set.
+            all.remove("archive_command", ManagedArchiveCommand.NONE);
+        }
         all.computeIfPresent(
                 "archive_command",
                 (_, command) -> ManagedArchiveCommand.resolve(command, settings.stateDirectory()));

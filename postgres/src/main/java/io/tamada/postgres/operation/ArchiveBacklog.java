@@ -3,6 +3,7 @@ package io.tamada.postgres.operation;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.Tool;
+import io.tamada.postgres.config.ManagedArchiveCommand;
 import io.tamada.postgres.files.ConfiguredSettings;
 import io.tamada.postgres.server.InstanceParts;
 import java.io.IOException;
@@ -149,7 +150,8 @@ public final class ArchiveBacklog {
                 return null;
             }
             String command = configured.of("archive_command");
-            return command.isBlank() || usesLibrary() ? null : command;
+            boolean isAbsent = command.isBlank() || command.equals(ManagedArchiveCommand.NONE);
+            return isAbsent || usesLibrary() ? null : command;
         } catch (IOException unreadable) {
             LOG.warn("{}", unreadable.getMessage());
             return null;

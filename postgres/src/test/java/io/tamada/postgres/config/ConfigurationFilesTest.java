@@ -287,6 +287,23 @@ class ConfigurationFilesTest {
                 null);
     }
 
+    @Test
+    void theCommandThatDiscardsWalYieldsToAnyRealArchive() throws Exception {
+        assertThat(mainFile(Map.of("archive_command", "true")))
+                .containsOnlyOnce("archive_command")
+                .containsSubsequence("archive_command = 'true'", "include ");
+        assertThat(mainFile(Map.of("archive_command", "push %p")))
+                .containsSubsequence("include ", "archive_command = 'push %p'");
+        assertThat(mainFile(Map.of("archive_command", "true", "archive_library", "basic_archive")))
+                .contains("archive_library = 'basic_archive'")
+                .doesNotContain("archive_command");
+    }
+
+    private String mainFile(Map<String, String> parameters) throws Exception {
+        var _ = write(dynamic(parameters, List.of()), new Recovery(null, null, null));
+        return Files.readString(data.resolve("postgresql.conf"));
+    }
+
     private boolean write(PostgresSection dynamic, Recovery recovery) throws Exception {
         return files.write(
                 ServerParameters.of(settings, dynamic, Map.of()), dynamic, recovery, null, null);
