@@ -1,8 +1,10 @@
 package io.tamada.config;
 
+import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The initial settings of a cluster that `tamada setup`, `tamada node` or the demo creates.
 ///
@@ -39,6 +41,22 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
 
     /// Returns the section `bootstrap` for a node's configuration file.
     public Map<String, Object> bootstrap() {
+        return bootstrap(false);
+    }
+
+    /// Returns the section `bootstrap`. A new server starts with `archive_mode` on and a command
+    /// that discards WAL, so that backups can be set up without a restart.
+    ///
+    /// @param hasData whether the cluster begins with an existing server, whose own archive
+    ///     settings must stay in effect.
+    public Map<String, Object> bootstrap(boolean hasData) {
+        Map<String, String> parameters = new TreeMap<>();
+        parameters.put("wal_log_hints", "on");
+        parameters.put("password_encryption", "scram-sha-256");
+        if (!hasData) {
+            parameters.put("archive_mode", "on");
+            parameters.put("archive_command", ManagedArchiveCommand.NONE);
+        }
         Map<String, Object> dynamic = new LinkedHashMap<>();
         dynamic.put("ttl", ttl);
         dynamic.put("loop_wait", loopWait());
@@ -60,13 +78,7 @@ public record NewCluster(int ttl, SyncPreset synchronous, boolean pooling) {
         }
         dynamic.put(
                 "postgresql",
-                Map.of(
-                        "use_pg_rewind",
-                        true,
-                        "use_slots",
-                        true,
-                        "parameters",
-                        Map.of("wal_log_hints", "on", "password_encryption", "scram-sha-256")));
+                Map.of("use_pg_rewind", true, "use_slots", true, "parameters", parameters));
         return Map.of(
                 "dcs", dynamic, "initdb", List.of(Map.of("encoding", "UTF8"), "data-checksums"));
     }

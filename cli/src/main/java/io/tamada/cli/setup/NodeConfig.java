@@ -75,7 +75,7 @@ final class NodeConfig {
                     "bootstrap",
                     GeneratedConfig.overlaid(
                             new NewCluster(options.ttl, plan.synchronous(), plan.pooling())
-                                    .bootstrap(),
+                                    .bootstrap(plan.takenOver()),
                             Map.of(
                                     "dcs",
                                     Map.of(

@@ -219,7 +219,7 @@ class SetupPromptsTest {
                 .containsEntry("ssl_cert_file", "/etc/own.pem");
         assertThat(settings.bootstrap().dynamic().toString())
                 .contains("work_mem=7MB", "host app app all md5", "barman")
-                .doesNotContain("minimal", "own.pem", "all all all");
+                .doesNotContain("minimal", "own.pem", "all all all", "archive_");
     }
 
     @Test
