@@ -29,7 +29,9 @@ class RedactionTest {
               callbacks: {on_role_change: "/bin/notify Hush11"}
               pgbackrest: {repo1-cipher-pass: Hush12}
               basebackup: {max-rate: 100M}
-            tamada: {webhooks: {chat: {url: "https://chat.example/Hush13"}}}
+            tamada:
+              webhooks: {chat: {url: "https://chat.example/Hush13"}}
+              backup: {initial: {s3_key: Hush14, s3_secret: Hush15, passphrase: Hush16}}
             """;
 
     private final Redaction redaction = new Redaction();

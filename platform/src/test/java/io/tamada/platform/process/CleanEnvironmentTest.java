@@ -26,6 +26,17 @@ class CleanEnvironmentTest {
         assertThat(clean.get("HOME")).isNotEqualTo("/nonexistent");
     }
 
+    @Test
+    void childrenDoNotInheritTheSecretsOfTheBackupRepository() {
+        assertThat(
+                        CleanEnvironment.of(
+                                Map.of(
+                                        "TAMADA_BACKUP_S3_KEY", "hush",
+                                        "TAMADA_BACKUP_S3_SECRET", "hush",
+                                        "TAMADA_BACKUP_PASSPHRASE", "hush")))
+                .doesNotContainValue("hush");
+    }
+
     /// initdb sorts text by it for good.
     @Test
     void childrenHaveTheUsersLocaleAndNotThatOfTheVirtualMachine() {

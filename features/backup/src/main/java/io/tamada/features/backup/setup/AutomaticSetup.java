@@ -1,11 +1,205 @@
 package io.tamada.features.backup.setup;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
+import io.tamada.core.time.Monotonic;
+import io.tamada.dcs.secret.SecretStore;
+import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.SecretStores;
 import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.operations.OperationsFeature;
+import io.tamada.features.operations.model.OperationState;
+import io.tamada.features.operations.store.OperationStore;
+import io.tamada.features.operations.store.OperationStoreException;
+import io.tamada.features.operations.store.StoredOperation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+/// Starts the operation `backup-setup` on the leader for the [InitialBackupSettings], if the
+/// cluster has never had a repository. It never restarts a server or replaces a user's command.
 public final class AutomaticSetup {
-    public AutomaticSetup(BackupServices services) {} // TO BE WRITTEN
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutomaticSetup.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(10);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(15);
+
+    /// The standbys of a new cluster are not ready at first, which deserves no warning.
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(30);
+
+    /// Only entries with this prefix are removed from the secret store, because a concurrent
+    /// `tamada backup setup` may have just added one of its own.
+    private static final String ENTRY_PREFIX = RepositorySecrets.NAME_PREFIX + "initial-";
+
+    private final BackupServices services;
+    private @Nullable Thread worker;
+
+    /// The latest configuration that has ruled the setup out, which need not be examined again.
+    private @Nullable ClusterConfig declined;
+
+    public AutomaticSetup(BackupServices services) {
+        this.services = services;
+    }
 
     /// Called on the feature's thread for every snapshot, so it must return at once.
-    public void observe(Snapshot snapshot) {}
+    public void observe(Snapshot snapshot) {
+        InitialBackupSettings initial = initial();
+        if (initial == null
+                || (worker != null && worker.isAlive())
+                || snapshot.config().equals(declined)
+                || services.view().config() == null
+                || !services.isPrimaryLeader()) {
+            return;
+        }
+        if (InitialBackupSettings.appliesTo(snapshot.config())) {
+            worker = services.context().threads().start("initial-setup", () -> run(initial));
+        } else {
+            declined = snapshot.config();
+        }
+    }
+
+    private @Nullable InitialBackupSettings initial() {
+        return InitialBackupSettings.of(services.context().settings().values());
+    }
+
+    /// A reload that changes the settings ends the attempts, and [#observe] begins new ones.
+    private boolean isWanted(InitialBackupSettings initial) {
+        return initial.equals(initial())
+                && services.isPrimaryLeader()
+                && services.view().config() != null
+                && InitialBackupSettings.appliesTo(services.clusterConfig());
+    }
+
+    private void run(InitialBackupSettings initial) throws InterruptedException {
+        String location = initial.repository().location();
+        Duration delay = MIN_RETRY_DELAY;
+        while (awaitMembers(initial)) {
+            try {
+                Repository repository = withStoredSecrets(initial);
+                if (isWanted(initial)) {
+                    String id =
+                            services.startOperation(
+                                    BackupSetupOperation.KIND,
+                                    BackupSetupRequest.of(repository, false),
+                                    services.name());
+                    LOG.info("Setting up backups to {} in operation {}", location, id);
+                    awaitSuccess(id);
+                    LOG.info("Backups to {} are set up", location);
+                }
+                return;
+            } catch (BackupException failure) {
+                LOG.warn(
+                        "Backups to {} could not be set up. {} The next attempt follows in {} s. To stop the attempts, run tamada edit-config -s {}=false.",
+                        location,
+                        failure.reason(),
+                        delay.toSeconds(),
+                        InitialBackupSettings.AUTOMATIC_SETUP.key());
+            }
+            sleepUnlessReloaded(initial, delay);
+            delay = Collections.min(List.of(delay.multipliedBy(2), MAX_RETRY_DELAY));
+        }
+    }
+
+    /// Returns false if the setup is no longer wanted.
+    private boolean awaitMembers(InitialBackupSettings initial) throws InterruptedException {
+        Monotonic quietUntil = now().plus(QUIET_PERIOD);
+        String logged = "";
+        while (isWanted(initial)) {
+            String obstacle = obstacle(initial);
+            if (obstacle == null) {
+                return true;
+            }
+            if (!obstacle.equals(logged) && !now().isBefore(quietUntil)) {
+                LOG.warn(
+                        "Backups to {} are not set up yet. {}",
+                        initial.repository().location(),
+                        obstacle);
+                logged = obstacle;
+            }
+            Thread.sleep(logged.isEmpty() ? POLL_INTERVAL : MIN_RETRY_DELAY);
+        }
+        return false;
+    }
+
+    private @Nullable String obstacle(InitialBackupSettings initial) {
+        try {
+            List<MemberReadiness> members = new ArrayList<>();
+            for (Member member : services.view().members()) {
+                members.add(services.query(member, MemberReadiness.PATH, MemberReadiness.class));
+            }
+            for (StoredOperation active : operations().active()) {
+                if (active.locks().contains(BackupServices.BACKUP_LOCK)) {
+                    return "Operation %s is still active.".formatted(active.id());
+                }
+            }
+            return initial.obstacle(members);
+        } catch (BackupException failure) {
+            return failure.reason();
+        } catch (OperationStoreException failure) {
+            return "A request to etcd has failed: " + failure.getMessage();
+        }
+    }
+
+    private Repository withStoredSecrets(InitialBackupSettings initial) throws BackupException {
+        if (initial.secrets().equals(RepositorySecrets.NONE)) {
+            return initial.repository();
+        }
+        try {
+            SecretStore store = SecretStores.ofAgent(services.context());
+            String name = ENTRY_PREFIX + OperationStore.newId();
+            store.removeIf(other -> other.startsWith(ENTRY_PREFIX));
+            store.put(name, initial.secrets().encode());
+            return initial.repository().withCredentials(name);
+        } catch (SecretStoreException failure) {
+            throw new BackupException(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /// The operation names the repository in the configuration before it has finished, and may
+    /// remove it again. The steps of the operation have timeouts, which limit this wait.
+    private void awaitSuccess(String id) throws BackupException, InterruptedException {
+        while (true) {
+            Thread.sleep(POLL_INTERVAL);
+            StoredOperation stored;
+            try {
+                stored = operations().find(id);
+            } catch (OperationStoreException _) {
+                continue;
+            }
+            if (stored == null) {
+                throw new BackupException("The record of operation %s is gone.".formatted(id));
+            } else if (stored.operation().state() == OperationState.SUCCEEDED) {
+                return;
+            } else if (!stored.isActive()) {
+                throw new BackupException(stored.operation().result());
+            }
+        }
+    }
+
+    private void sleepUnlessReloaded(InitialBackupSettings initial, Duration delay)
+            throws InterruptedException {
+        Monotonic end = now().plus(delay);
+        while (now().isBefore(end) && initial.equals(initial())) {
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private OperationStore operations() {
+        return services.context().features().get(OperationsFeature.class).store();
+    }
+
+    private Monotonic now() {
+        return services.context().clock().now();
+    }
 }

@@ -1,10 +1,155 @@
 package io.tamada.features.backup.setup;
 
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
+import io.tamada.platform.settings.SettingValues;
+import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-public final class InitialBackupSettings {
-    public static final List<SettingDefinition<?>> DEFINITIONS = List.of(); // TO BE WRITTEN
+/// The repository that a node's file or environment names for [AutomaticSetup].
+public record InitialBackupSettings(Repository repository, RepositorySecrets secrets) {
 
-    private InitialBackupSettings() {}
+    private static final String SECTION = "tamada.backup.initial.";
+
+    static final SettingDefinition<String> REPOSITORY =
+            SettingDefinition.node(SECTION + "repository", BackupSettings.REPOSITORY.type())
+                    .variable("TAMADA_BACKUP_REPOSITORY")
+                    .describedAs(
+                            "Names a directory or an `s3://BUCKET/PATH` for backups. If the cluster has never had a repository, the leader sets this one up, as `tamada backup setup` does. Otherwise the section has no effect.");
+
+    private static final SettingDefinition<String> S3_ENDPOINT =
+            SettingDefinition.node(SECTION + "s3_endpoint", BackupSettings.S3_ENDPOINT.type())
+                    .withDerivedDefault("Amazon S3 in the region")
+                    .variable("TAMADA_BACKUP_S3_ENDPOINT")
+                    .describedAs(
+                            "Names the S3-compatible server of the initial repository. It must support HTTPS.");
+
+    private static final SettingDefinition<String> S3_REGION =
+            SettingDefinition.node(SECTION + "s3_region", BackupSettings.S3_REGION.type())
+                    .withDefault(Repository.DEFAULT_REGION)
+                    .variable("TAMADA_BACKUP_S3_REGION")
+                    .describedAs("Names the S3 region of the initial repository.");
+
+    private static final SettingDefinition<String> S3_URI_STYLE =
+            SettingDefinition.node(SECTION + "s3_uri_style", BackupSettings.S3_URI_STYLE.type())
+                    .withDerivedDefault("`path` with an endpoint, otherwise `host`")
+                    .variable("TAMADA_BACKUP_S3_URI_STYLE")
+                    .describedAs(
+                            "Determines whether the S3 bucket of the initial repository is part of the host name or of the path.");
+
+    private static final SettingDefinition<String> S3_CA_FILE =
+            SettingDefinition.node(SECTION + "s3_ca_file", BackupSettings.S3_CA_FILE.type())
+                    .withDerivedDefault("the system's CA certificates")
+                    .variable("TAMADA_BACKUP_S3_CA_FILE")
+                    .describedAs(
+                            "Names the CA certificate that verifies the S3 server of the initial repository. The file must exist on every node.");
+
+    private static final SettingDefinition<String> S3_KEY =
+            SettingDefinition.node(SECTION + "s3_key", SettingType.TEXT)
+                    .secret()
+                    .variable(RepositorySecrets.S3_KEY_VARIABLE)
+                    .describedAs("Specifies the S3 access key for the initial repository.");
+
+    private static final SettingDefinition<String> S3_SECRET =
+            SettingDefinition.node(SECTION + "s3_secret", SettingType.TEXT)
+                    .secret()
+                    .variable(RepositorySecrets.S3_SECRET_VARIABLE)
+                    .describedAs("Specifies the S3 secret key for the initial repository.");
+
+    private static final SettingDefinition<String> PASSPHRASE =
+            SettingDefinition.node(SECTION + "passphrase", SettingType.TEXT)
+                    .secret()
+                    .withDerivedDefault("no encryption")
+                    .variable(RepositorySecrets.PASSPHRASE_VARIABLE)
+                    .describedAs(
+                            "Specifies the passphrase with which the initial repository is encrypted. Keep a copy outside the cluster.");
+
+    /// This is a cluster setting, so that it is restored with the dynamic configuration after the
+    /// loss of etcd.
+    static final SettingDefinition<Boolean> AUTOMATIC_SETUP =
+            SettingDefinition.cluster("tamada.backup.automatic_setup", SettingType.BOOLEAN)
+                    .withDefault(true)
+                    .protect()
+                    .describedAs(
+                            "Determines whether the leader of a cluster without a repository sets up the one that its setting `tamada.backup.initial.repository` names. `tamada backup disable` turns this off.");
+
+    public static final List<SettingDefinition<?>> DEFINITIONS =
+            List.of(
+                    REPOSITORY,
+                    S3_ENDPOINT,
+                    S3_REGION,
+                    S3_URI_STYLE,
+                    S3_CA_FILE,
+                    S3_KEY,
+                    S3_SECRET,
+                    PASSPHRASE,
+                    AUTOMATIC_SETUP);
+
+    /// Returns null if the node names no repository. For a directory, the S3 settings are ignored.
+    static @Nullable InitialBackupSettings of(SettingValues values) {
+        String location = values.find(REPOSITORY);
+        if (location == null) {
+            return null;
+        }
+        String endpoint = text(values, S3_ENDPOINT);
+        var repository =
+                new Repository(
+                        location,
+                        endpoint,
+                        values.get(S3_REGION),
+                        Objects.requireNonNullElse(
+                                values.find(S3_URI_STYLE), endpoint.isEmpty() ? "host" : "path"),
+                        text(values, S3_CA_FILE),
+                        "");
+        String passphrase = text(values, PASSPHRASE);
+        return repository.isS3()
+                ? new InitialBackupSettings(
+                        repository,
+                        new RepositorySecrets(
+                                text(values, S3_KEY), text(values, S3_SECRET), passphrase))
+                : new InitialBackupSettings(
+                        Repository.directory(location), new RepositorySecrets("", "", passphrase));
+    }
+
+    /// Whether a cluster with this configuration has never had a repository. The managed
+    /// `archive_command` remains if somebody has removed the repository with `tamada edit-config`.
+    static boolean appliesTo(ClusterConfig config) {
+        SettingValues values = ClusterConfigCodec.values(config);
+        return values.find(BackupSettings.REPOSITORY) == null
+                && values.get(AUTOMATIC_SETUP)
+                && !ManagedArchiveCommand.ARCHIVE.equals(
+                        config.postgres().parameters().get("archive_command"));
+    }
+
+    /// Returns what prevents the setup on these members and what to do, or null if nothing does.
+    @Nullable String obstacle(List<MemberReadiness> members) {
+        String problem = secrets.problem(repository);
+        if (problem != null) {
+            return problem + ".";
+        }
+        List<String> obstacles = SetupRules.obstacles(members, true);
+        if (!obstacles.isEmpty()) {
+            return String.join(" ", obstacles);
+        }
+        if (!SetupRules.obstacles(members, false).isEmpty()) {
+            return "The cluster has an archive_command of your own. To replace it, run tamada backup setup --replace-archive-command.";
+        }
+        List<String> off = SetupRules.needRestart(members);
+        return off.isEmpty()
+                ? null
+                : "archive_mode is off on %s, and turning it on requires a restart. Run tamada edit-config -p archive_mode=on -p archive_command=true, and then tamada restart --rolling."
+                        .formatted(String.join(", ", off));
+    }
+
+    private static String text(SettingValues values, SettingDefinition<String> setting) {
+        return Objects.requireNonNullElse(values.find(setting), "");
+    }
 }

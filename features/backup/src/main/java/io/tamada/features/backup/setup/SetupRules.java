@@ -64,6 +64,9 @@ public final class SetupRules {
         put(values, BackupSettings.S3_REGION, s3 == null ? "" : s3.s3Region());
         put(values, BackupSettings.S3_URI_STYLE, s3 == null ? "" : s3.s3UriStyle());
         put(values, BackupSettings.S3_CA_FILE, s3 == null ? "" : s3.s3CaFile());
+        if (repository == null) {
+            values.put(InitialBackupSettings.AUTOMATIC_SETUP.key(), false);
+        }
         return values.put(
                 ARCHIVE_COMMAND,
                 repository == null ? ManagedArchiveCommand.NONE : ManagedArchiveCommand.ARCHIVE);
