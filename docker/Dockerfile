@@ -1,4 +1,4 @@
-# One container is one node: PostgreSQL, the agent, etcd, HAProxy and PgBouncer in one image.
+# One container is one node: PostgreSQL, the agent, etcd, HAProxy, PgBouncer and pgBackRest in one image.
 #
 #   docker build -f docker/Dockerfile -t tamada .
 #
@@ -31,7 +31,8 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin
         && /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y; \
     fi \
     && apt-get install -y --no-install-recommends \
-        "postgresql-$PG_MAJOR" etcd-server etcd-client haproxy pgbouncer openssl curl ca-certificates libnss-extrausers \
+        "postgresql-$PG_MAJOR" etcd-server etcd-client haproxy pgbouncer pgbackrest \
+        openssl curl ca-certificates libnss-extrausers \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* /var/log/*.log /var/log/apt /var/lib/etcd /usr/share/locale/* /usr/share/man/* \
     && find /usr/share/doc /usr/share/postgresql/*/man -type f ! -name copyright -delete
@@ -42,8 +43,9 @@ COPY --from=program /program /opt/tamada
 COPY docker/tamada /usr/local/bin/tamada
 # The link patronictl keeps existing scripts working. Platforms such as OpenShift assign a user ID that is in the group root
 # and not in /etc/passwd. That group can therefore write the node's directories, and docker/tamada registers the user.
+# An empty volume that is mounted at /mnt/backup inherits the owner of that directory, and can be a backup repository.
 RUN ln -s tamada /usr/local/bin/patronictl && ln -s tamada/runtime /opt/java \
-    && install -d -o postgres -g root -m 770 /var/lib/postgresql /run/tamada /srv/node \
+    && install -d -o postgres -g root -m 770 /var/lib/postgresql /run/tamada /srv/node /mnt/backup \
     && install -d -o postgres -g root -m 775 /etc/patroni \
     && install -d -o postgres -m 3777 /run/postgresql /run/haproxy \
     && sed -i 's/^passwd:.*files/& extrausers/' /etc/nsswitch.conf \

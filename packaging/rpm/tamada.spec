@@ -6,7 +6,7 @@ License: Apache-2.0
 Requires: glibc >= %{glibc}, libstdc++, openssl, postgresql-server, util-linux, findutils
 # Red Hat itself has no package of etcd; the PostgreSQL project's repository has.
 Recommends: etcd
-Suggests: haproxy, pgbouncer
+Suggests: haproxy, pgbackrest, pgbouncer
 AutoReqProv: no
 
 %description

@@ -99,6 +99,7 @@ class VariablesDocumentTest {
             | `DCS_URL` | commands with `--dcs-url` | The address of etcd, as `HOST:PORT` or `etcd3://HOST:PORT/NAMESPACE`. It overrides the file. |
             | `SUDO_USER` | commands that change the cluster | The user who is recorded as the author of a change. By default, it is the user who runs the command. |
             | `TAMADA_SECRET` | `setup` | The cluster secret. If it is not set, the first node generates a secret, and a joining node prompts for it. |
+            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET`, `TAMADA_BACKUP_PASSPHRASE` | commands that are given a backup repository, such as `backup setup` | The S3 keys and the passphrase of the repository. If one is needed and not set, the command prompts for it. |
             | `TAMADA_NEW_SECRET` | `ca-certificate --new-secret` | The cluster secret that is to replace the current one. If it is not set, the command prompts for it. |
             | `PATRONI_SUPERUSER_PASSWORD`, `PATRONI_REPLICATION_PASSWORD`, `PATRONI_RESTAPI_PASSWORD` | `setup` | The passwords, instead of `--superuser-password`, `--replication-password` and `--api-password`. |
             | `EDITOR` | `edit-config` | The editor, with optional arguments. By default, the command uses `editor` or `vi`. |
@@ -173,6 +174,22 @@ class VariablesDocumentTest {
             | `CLUSTER_TTL` | The `ttl` of the leader lock: the number of seconds after which a failed leader is replaced. | 5; 20 with the default location API, whose nodes are spread over all continents |
             | `POOLING_ENABLED` | Runs [PgBouncer](../how-to/pooling.md) on ports 6432 and 6433. | `false` |
 
+            ### Backups
+
+            If `TAMADA_BACKUP_REPOSITORY` is set and the cluster has never had a repository, the leader
+            [sets up backups](../how-to/containers.md#back-up-the-cluster). Later changes of these variables have no effect on the
+            cluster. To change the repository or its keys, use `tamada backup setup`.
+
+            | variable | description | default |
+            |---|---|---|
+            | `TAMADA_BACKUP_REPOSITORY` | A directory that every node has mounted, or `s3://BUCKET/PATH`. | |
+            | `TAMADA_BACKUP_S3_ENDPOINT` | The server of an S3-compatible store, as `HOST` or `HOST:PORT`. It must support HTTPS. | Amazon S3 |
+            | `TAMADA_BACKUP_S3_REGION` | The region of the S3 bucket. | the region `us-east-1` |
+            | `TAMADA_BACKUP_S3_URI_STYLE` | Whether the bucket is part of the `host` name or of the `path`. | `path` with an endpoint, otherwise `host` |
+            | `TAMADA_BACKUP_S3_CA_FILE` | The path of the CA certificate that verifies the S3 server. | the system's CA certificates |
+            | `TAMADA_BACKUP_S3_KEY`, `TAMADA_BACKUP_S3_SECRET` | The access key and the secret key for S3. | required for S3 |
+            | `TAMADA_BACKUP_PASSPHRASE` | The passphrase with which the repository is encrypted. | no encryption |
+
             ### etcd and membership
 
             | variable | description | default |
@@ -199,7 +216,7 @@ class VariablesDocumentTest {
 
             | variable | description |
             |---|---|
-            | `PATH` | The directories in which Tamada searches for the executables of PostgreSQL, etcd and PgBouncer. |
+            | `PATH` | The directories in which Tamada searches for the executables of PostgreSQL, etcd, PgBouncer and pgBackRest. |
             | `https_proxy`, `http_proxy`, `no_proxy` | The proxy for [webhooks](../how-to/webhooks.md). The uppercase names are used if the lowercase ones are not set. |
             | `NOTIFY_SOCKET` | The socket on which the agent reports its state to systemd. systemd sets this variable. |
             | `TAMADA_TMPDIR` | The directory for the temporary files of the packaged `tamada` executable. The default is `/tmp`. |

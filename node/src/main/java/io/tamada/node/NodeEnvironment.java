@@ -40,6 +40,18 @@ final class NodeEnvironment {
     private static final int DEFAULT_FOUNDERS = 3;
     private static final int MAX_FOUNDERS = 99;
 
+    /// The rest of each name after the second underscore is a key of `tamada.backup.initial`.
+    private static final List<String> BACKUP_VARIABLES =
+            List.of(
+                    "TAMADA_BACKUP_REPOSITORY",
+                    "TAMADA_BACKUP_S3_ENDPOINT",
+                    "TAMADA_BACKUP_S3_REGION",
+                    "TAMADA_BACKUP_S3_URI_STYLE",
+                    "TAMADA_BACKUP_S3_CA_FILE",
+                    "TAMADA_BACKUP_S3_KEY",
+                    "TAMADA_BACKUP_S3_SECRET",
+                    "TAMADA_BACKUP_PASSPHRASE");
+
     private final Variables variables;
 
     private NodeEnvironment(Map<String, String> environment) {
@@ -81,6 +93,7 @@ final class NodeEnvironment {
         Passwords passwords = passwords();
         Secret cluster = clusterSecret(passwords);
         DiscoverySettings sources = sources();
+        NodePaths places = places();
         return new ContainerSettings(
                 new NodeSettings(
                         application == null ? "myapp-postgres" : application,
@@ -92,14 +105,29 @@ final class NodeEnvironment {
                         cluster,
                         sources,
                         etcd,
-                        places(),
+                        places,
                         proxy,
                         leavesOnStop),
                 variables.matching("NODE_NAME", NAME_FORM, NAME_EXPECTED),
                 logins(passwords, cluster),
                 variables.path("PATRONI_CONFIG_FILE", "/etc/patroni/patroni.yml"),
                 variables.path("POSTGRES_SOCKETS", "/var/run/postgresql"),
-                newCluster(sources, etcd));
+                newCluster(sources, etcd),
+                places.hasData(),
+                initialBackup());
+    }
+
+    /// The agent reads these variables itself and validates them, but it does not know their
+    /// `_FILE` forms. The values are therefore also written into its configuration file.
+    private Map<String, Secret> initialBackup() {
+        Map<String, Secret> section = new TreeMap<>();
+        for (String name : BACKUP_VARIABLES) {
+            Secret value = variables.secret(name);
+            if (value != null) {
+                section.put(name.split("_", 3)[2].toLowerCase(Locale.ROOT), value);
+            }
+        }
+        return section;
     }
 
     /// The default TTL is longer with the default location API, because that platform distributes

@@ -4,6 +4,7 @@ import io.tamada.config.Secret;
 import io.tamada.core.membership.MembershipSettings.Founding;
 import io.tamada.core.net.HostPort;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +75,12 @@ record NodeSettings(
     /// @param data PostgreSQL's data directory.
     /// @param volume the directory of the node's other files, which must persist as long as the
     ///     data.
-    record NodePaths(Path data, Path volume) {}
+    record NodePaths(Path data, Path volume) {
+
+        boolean hasData() {
+            return Files.exists(data.resolve("PG_VERSION"));
+        }
+    }
 
     record Proxy(int writePort, int readPort, int statisticsPort) {}
 }

@@ -6,6 +6,7 @@ import io.tamada.core.net.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Renders the node's settings as a Patroni configuration file. The agent runs with this file, and
 /// `tamada list` and `patronictl -c` use it to find the cluster.
@@ -36,9 +37,21 @@ final class PatroniFile {
         file.put("name", name.value());
         file.put("restapi", restApi(settings, host));
         file.put("etcd3", store.section());
-        file.put("bootstrap", settings.cluster().bootstrap());
+        file.put("bootstrap", settings.cluster().bootstrap(settings.hasData()));
         file.put("postgresql", postgresql(settings, host, user));
+        file.put("tamada", tamada(settings));
         return HEAD + YamlText.block(file);
+    }
+
+    private static Map<String, Object> tamada(ContainerSettings settings) {
+        Map<String, Object> section = new TreeMap<>();
+        section.put("secret_file", settings.secretFile().toString());
+        Map<String, String> initial = new TreeMap<>();
+        settings.initialBackup().forEach((key, value) -> initial.put(key, value.reveal()));
+        if (!initial.isEmpty()) {
+            section.put("backup", Map.of("initial", initial));
+        }
+        return section;
     }
 
     private static Map<String, Object> restApi(ContainerSettings settings, String host) {

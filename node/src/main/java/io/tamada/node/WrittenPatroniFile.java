@@ -36,6 +36,11 @@ final class WrittenPatroniFile implements ConfigurationWriter.ConfigurationTarge
     ///
     /// @throws IOException if the file cannot be written.
     SettingsResult begin(String host) throws IOException {
+        // The cluster secret itself is not stored, because it would allow its reader to act as a
+        // node.
+        DurableFiles.replace(
+                settings.secretFile(),
+                settings.node().secret().derived("secret store").reveal() + "\n");
         NodeSettings.Etcd etcd = settings.node().etcd();
         return renew(
                 host,

@@ -12,6 +12,7 @@ import io.tamada.core.net.HostPort;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -201,6 +202,62 @@ class NodeEnvironmentTest {
                 .isEqualTo(settings.logins().superuser());
         assertThat(agent.rest().authentication()).isNotNull();
         assertThat(agent.bootstrap().dynamic()).containsEntry("synchronous_mode", "quorum");
+    }
+
+    @Test
+    void onlyANewServerStartsWithArchivingEnabled() throws Exception {
+        assertThat(agent().bootstrap().dynamic().toString())
+                .contains("archive_mode=on", "archive_command=true");
+
+        Files.writeString(Files.createDirectory(root.resolve("data")).resolve("PG_VERSION"), "17");
+        assertThat(agent().bootstrap().dynamic().toString()).doesNotContain("archive_");
+    }
+
+    @Test
+    void theFileFormOfABackupVariableReachesTheAgent() throws Exception {
+        Path file = Files.writeString(root.resolve("passphrase"), "0123: #'\n");
+
+        AgentSettings agent = agent("TAMADA_BACKUP_PASSPHRASE_FILE", file.toString());
+
+        assertThat(agent.values().find(BackupSettingsStandIn.PASSPHRASE)).isEqualTo("0123: #'");
+        assertThat(loaded(with("TAMADA_BACKUP_PASSPHRASE", "hush")).toString())
+                .doesNotContain("hush");
+    }
+
+    @Test
+    void theSecretOfTheSecretStoreIsDerivedFromTheClusterSecret() throws Exception {
+        String first = storeSecret("the first cluster secret");
+
+        assertThat(first).matches("[0-9a-f]{64}\n");
+        assertThat(storeSecret("the second cluster secret")).isNotEqualTo(first);
+        assertThat(storeSecret("the first cluster secret")).isEqualTo(first);
+    }
+
+    private String storeSecret(String clusterSecret) throws Exception {
+        Path file =
+                Path.of(
+                        agent("CLUSTER_SECRET", clusterSecret)
+                                .values()
+                                .get(BackupSettingsStandIn.SECRET_FILE));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        return Files.readString(file);
+    }
+
+    /// Writes the files of a node as its start does, and returns the settings of its agent.
+    private AgentSettings agent(String... more) throws Exception {
+        Map<String, String> environment = with(more);
+        environment.put("PGDATA", root.resolve("data").toString());
+        environment.put("PATRONI_CONFIG_FILE", root.resolve("patroni.yml").toString());
+        SettingsResult result =
+                new WrittenPatroniFile(
+                                loaded(environment),
+                                new MemberName("node-1"),
+                                new EtcdEndpoints.EtcdTlsFiles("/tls/ca.pem", "/tls/node.pem"),
+                                environment)
+                        .begin("127.0.0.1");
+        assertThat(result).isInstanceOf(SettingsResult.Loaded.class);
+        return ((SettingsResult.Loaded) result).settings();
     }
 
     @Test
