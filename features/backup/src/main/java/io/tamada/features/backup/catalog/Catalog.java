@@ -3,6 +3,7 @@ package io.tamada.features.backup.catalog;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The contents of a repository for one cluster.
@@ -29,6 +30,12 @@ public record Catalog(
 
     public @Nullable BackupEntry backup(String label) {
         return backups.stream().filter(it -> it.label().equals(label)).findFirst().orElse(null);
+    }
+
+    /// Returns the catalog as it would be after the deletion of these backups.
+    public Catalog without(Predicate<BackupEntry> isDeleted) {
+        List<BackupEntry> remaining = backups.stream().filter(isDeleted.negate()).toList();
+        return new Catalog(systemId, postgresMajor, remaining, archive, histories, segmentSize);
     }
 
     /// Returns the history of a timeline. Without a history file, as for the timeline on which

@@ -3,7 +3,6 @@ package io.tamada.features.backup.create;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
-import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.RestoreTargets;
@@ -57,22 +56,12 @@ public final class DeleteOperation extends BackupStep implements OperationKind {
 
     /// Returns why the backup must not be deleted, or null if it may be.
     static @Nullable String refusal(Catalog catalog, int timeline, String label) {
-        List<BackupEntry> remaining =
-                catalog.backups().stream()
-                        .filter(it -> !it.label().equals(label) && !it.references().contains(label))
-                        .toList();
         Catalog afterwards =
-                new Catalog(
-                        catalog.systemId(),
-                        catalog.postgresMajor(),
-                        remaining,
-                        catalog.archive(),
-                        catalog.histories(),
-                        catalog.segmentSize());
+                catalog.without(it -> it.label().equals(label) || it.references().contains(label));
         boolean losesPresent =
                 RecoveryWindow.of(catalog, timeline).reachesEnd()
                         && !RecoveryWindow.of(afterwards, timeline).reachesEnd();
-        return remaining.isEmpty() || losesPresent
+        return afterwards.backups().isEmpty() || losesPresent
                 ? "The cluster could not be restored without the backup %s. Run tamada backup create --full first."
                         .formatted(label)
                 : null;

@@ -28,7 +28,7 @@ public record BackupSettings(
     private static final SettingType<String> CRON =
             SettingType.checkedText(
                     "cron schedule",
-                    "off, or the five fields of a crontab such as \"0 2 * * *\", with * for the day of the month or for the day of the week",
+                    "off, or the five fields of a crontab such as \"0 2 * * *\"",
                     CronSchedule::isValid);
 
     public static final SettingDefinition<String> REPOSITORY =

@@ -1,0 +1,58 @@
+package io.tamada.features.backup.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import io.tamada.rest.api.ApiJson;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SetupRulesTest {
+
+    @Test
+    void aCommandOfTheUserIsReplacedOnlyOnRequestAndAnOverrideNever() {
+        var custom = new MemberReadiness("db1", null, "on", MemberReadiness.CUSTOM_COMMAND, null);
+        var plain = new MemberReadiness("db2", null, "off", MemberReadiness.NO_COMMAND, null);
+        var library =
+                new MemberReadiness(
+                        "db3", null, "on", MemberReadiness.NO_COMMAND, "archive_library");
+
+        assertThat(SetupRules.obstacles(List.of(custom, plain), false))
+                .singleElement()
+                .asString()
+                .contains("in effect on db1.", "--replace-archive-command");
+        assertThat(SetupRules.obstacles(List.of(custom, plain), true)).isEmpty();
+        assertThat(SetupRules.obstacles(List.of(library), true))
+                .singleElement()
+                .asString()
+                .startsWith("db3: archive_library overrides");
+        assertThat(SetupRules.needRestart(List.of(custom, plain))).containsExactly("db2");
+    }
+
+    @Test
+    void keepsTheUsersArchiveTimeoutAndRemovesTheSettingsOfAnEarlierBucket() {
+        JsonNode present =
+                ApiJson.MAPPER.createObjectNode().put(SetupRules.ARCHIVE_TIMEOUT, "5min");
+
+        JsonNode values = SetupRules.allSettings(Repository.directory("/mnt/backup"), present);
+
+        assertThat(values.has(SetupRules.ARCHIVE_TIMEOUT)).isFalse();
+        assertThat(values.path("tamada.backup.s3_endpoint").isNull()).isTrue();
+        assertThat(values.path(SetupRules.ARCHIVE_COMMAND).asText())
+                .isEqualTo(ManagedArchiveCommand.ARCHIVE);
+    }
+
+    @Test
+    void theArchiveCommandNamesTheStateDirectoryAsOneWordOfTheShell() {
+        assertThat(
+                        ManagedArchiveCommand.resolve(
+                                ManagedArchiveCommand.ARCHIVE, Path.of("/it's 100%p")))
+                .isEqualTo("'/it'\\''s 100%%p/backup/pgbackrest-archive' %p");
+        assertThat(ManagedArchiveCommand.resolve("cp %p \"$PWD.tamada\"", Path.of("/a")))
+                .isEqualTo("cp %p \"$PWD.tamada\"");
+    }
+}
