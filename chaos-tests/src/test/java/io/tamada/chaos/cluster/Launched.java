@@ -97,7 +97,7 @@ public final class Launched {
     }
 
     /// Gives a file or directory, not what is in it, to the user that PostgreSQL runs as.
-    static void giveToPostgres(Path path) {
+    public static void giveToPostgres(Path path) {
         if (!ROOT) {
             return;
         }
