@@ -36,7 +36,7 @@ class ManualIndexTest {
         "CA certificate, how-to/passwords-and-certificates.md",
         "timeout, concepts/failover.md",
         "override, how-to/configure.md",
-        "PITR, how-to/restore-a-backup.md",
+        "PITR, how-to/backups.md",
     })
     void aTermLeadsFromTheIndexToAHeadingOfItsPage(String term, String page) throws IOException {
         assertThat(Files.readAllLines(INDEX))

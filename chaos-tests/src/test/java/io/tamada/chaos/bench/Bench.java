@@ -22,6 +22,7 @@ public final class Bench {
                     + " [--only tamada|patroni]\n"
                     + "             [--baseline LAUNCHER] [--idle yes|no]\n"
                     + "       bench --pooling tamada|patroni SWITCHOVERS RESTARTS_AND_DEATHS\n"
+                    + "       bench --backups GIGABYTES ROUNDS\n"
                     + "       bench --whole-nodes TTL MINUTES ROUNDS";
 
     private record Options(
@@ -85,6 +86,10 @@ public final class Bench {
                     Integer.parseInt(arguments[1]),
                     Duration.ofMinutes(Long.parseLong(arguments[2])),
                     Integer.parseInt(arguments[3]));
+            return;
+        }
+        if (arguments.length == 3 && arguments[0].equals("--backups")) {
+            BackupSpeed.run(Double.parseDouble(arguments[1]), Integer.parseInt(arguments[2]));
             return;
         }
         if (arguments.length == 4 && arguments[0].equals("--pooling")) {

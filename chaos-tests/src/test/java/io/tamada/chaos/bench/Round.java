@@ -221,7 +221,7 @@ final class Round {
         System.out.printf("  %s: %s %s%n", metric.message(), metric.format(value), metric.unit());
     }
 
-    private static double pssMib(long pid) {
+    static double pssMib(long pid) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/smaps_rollup"))) {
                 if (line.startsWith("Pss:")) {

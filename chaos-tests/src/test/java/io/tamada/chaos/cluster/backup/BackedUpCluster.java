@@ -55,8 +55,12 @@ public final class BackedUpCluster {
 
     /// Starts a cluster that has no repository yet. Its nodes have a secret file.
     public static BackedUpCluster start(Clusters clusters, ClusterPlan plan) {
-        var started = new BackedUpCluster(clusters.planned(plan));
-        TestCluster cluster = started.cluster;
+        return start(clusters.planned(plan));
+    }
+
+    /// Starts a planned cluster, which the caller closes.
+    public static BackedUpCluster start(TestCluster cluster) {
+        var started = new BackedUpCluster(cluster);
         try {
             Files.writeString(started.secretFile(), "the secret of this cluster\n");
             Files.createDirectory(started.files);
@@ -66,7 +70,7 @@ public final class BackedUpCluster {
         Launched.giveToPostgres(started.secretFile());
         Launched.giveToPostgres(started.files);
         cluster.nodes().forEach(started::addSecretFile);
-        cluster.start().awaitOnePrimaryAndStreaming(plan.nodes(), TestCluster.BOOTSTRAP);
+        cluster.start().awaitOnePrimaryAndStreaming(cluster.nodes().size(), TestCluster.BOOTSTRAP);
         return started;
     }
 
