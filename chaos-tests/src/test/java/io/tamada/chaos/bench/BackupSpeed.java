@@ -28,7 +28,7 @@ final class BackupSpeed {
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
     /// One unit of pgbench's scale factor needs about this much space.
-    private static final double GIGABYTES_PER_SCALE = 15.0 / 1024;
+    private static final double GIGABYTES_PER_SCALE = 12.8 / 1024;
 
     private final BackedUpCluster backups;
     private final TestNode primary;
@@ -54,7 +54,7 @@ final class BackupSpeed {
 
     private void fill(double gigabytes) {
         byHand(
-                "%s/pgbench -h %s -p %d -i -q -I dtGp -s %d postgres"
+                "%s/pgbench -h %s -p %d -i -q -I dtG -s %d postgres"
                         .formatted(
                                 TestBinaries.POSTGRES,
                                 primary.directory(),
