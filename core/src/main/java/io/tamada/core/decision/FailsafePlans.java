@@ -3,6 +3,7 @@ package io.tamada.core.decision;
 import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.core.slot.ArchiveSlot;
 import io.tamada.core.slot.SlotPlan;
 import io.tamada.core.time.DurationFraction;
 import io.tamada.core.time.Monotonic;
@@ -52,7 +53,7 @@ final class FailsafePlans {
         if (status != null) {
             for (ServerStatus.SlotState slot : status.slots()) {
                 Lsn position = slot.position();
-                if (position != null) {
+                if (position != null && !slot.name().equals(ArchiveSlot.NAME)) {
                     slots.put(slot.name(), position);
                 }
             }

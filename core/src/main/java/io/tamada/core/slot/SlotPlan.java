@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An active slot, a slot that PostgreSQL synchronizes itself (17 and later), and a slot that
 /// `ignore_slots` names are never dropped, unless the slot blocks that synchronization. Temporary
-/// slots are not observed at all.
+/// slots are not observed at all. The [ArchiveSlot] has rules of its own.
 ///
 /// @param commands the commands, with drops first, so that a server without a free slot can create
 ///     the wanted ones.
@@ -71,6 +71,14 @@ public record SlotPlan(List<PostgresCommand> commands, List<Notice> notices) {
         List<Notice> notices = new ArrayList<>();
         for (SlotState slot : facts.status().slots()) {
             WantedSlot runMode = wanted.get(slot.name());
+            if (runMode == null && slot.name().equals(ArchiveSlot.NAME)) {
+                Notice drop = slot.active() ? null : ArchiveSlot.whyDropped(slot, facts);
+                if (drop != null) {
+                    notices.add(drop);
+                    drops.add(new PostgresCommand.DropSlot(slot.name()));
+                }
+                continue;
+            }
             boolean isInTheWay = isInTheWay(slot, facts);
             if (!isInTheWay && isLeftAlone(slot, facts.config().slots())) {
                 continue;
