@@ -4,14 +4,20 @@ import io.tamada.command.ShellWord;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the script that PostgreSQL runs as its `archive_command`. It is a shell script, so that
 /// archiving starts no JVM and continues while the agent is restarted.
 public final class ArchiveScript {
+
+    private static final int MAX_ERROR_BYTES = 16_384;
 
     private ArchiveScript() {}
 
@@ -21,7 +27,79 @@ public final class ArchiveScript {
                 pgBackRest.commandPrefix().stream()
                         .map(ShellWord::of)
                         .collect(Collectors.joining(" "));
-        DurableFiles.replace(script, "#!/bin/sh\nexec " + command + " archive-push \"$1\"\n");
+        DurableFiles.replace(script, text(ShellWord.of(errorFile(pgBackRest)), command));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private static String text(String errorFile, String command) {
+        return """
+            #!/bin/sh
+            # Tamada writes this file. Changes are lost.
+            umask 077
+            error_file=%s
+            name=${1##*/}
+
+            # These variables would override the configuration file.
+            for variable in $(env | sed -n 's/^\\(PGBACKREST_[A-Za-z0-9_]*\\)=.*/\\1/p'); do
+                unset "$variable"
+            done
+
+            run() {
+                output=$(%s --log-level-console=off --log-level-stderr=error "$@" 2>&1)
+                status=$?
+            }
+
+            finish() {
+                if [ "$status" -eq 0 ]; then
+                    rm -f "$error_file"
+                else
+                    printf '%%s\\n' "$output" >"$error_file"
+                    # The details of a failed request can contain the S3 key.
+                    printf '%%s\\n' "$output" | sed '/\\*\\*\\* /,$d' >&2
+                fi
+                exit "$status"
+            }
+
+            case $name in
+            *.history)
+                # pgBackRest overwrites history files. The placeholder of a skipped timeline has
+                # only a comment, and must not replace the real history of that timeline.
+                if ! grep -q '^[0-9]' "$1"; then
+                    run archive-get "$name" "$error_file.$$"
+                    rm -f "$error_file.$$"
+                    # Only the exit code 1 means that the repository has no such file.
+                    [ "$status" -eq 1 ] || finish
+                fi
+                ;;
+            *)
+                # A former primary retries the segments that it has left. It stops when the
+                # agent has given them up, or when it has received them from the new primary.
+                if [ -e standby.signal ] && [ -e "pg_wal/archive_status/$name.done" ]; then
+                    exit 0
+                fi
+                ;;
+            esac
+
+            run archive-push "$1"
+            finish
+            """
+                .formatted(errorFile, command);
+    }
+
+    /// Returns why the latest run of the script has failed, as one line without secrets, or null if
+    /// it has succeeded.
+    public static @Nullable String lastError(PgBackRest pgBackRest) throws IOException {
+        try (InputStream in = Files.newInputStream(errorFile(pgBackRest))) {
+            String error =
+                    pgBackRest.summarize(
+                            new String(in.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8));
+            return error.isEmpty() ? "pgBackRest has exited without a message." : error;
+        } catch (NoSuchFileException _) {
+            return null;
+        }
+    }
+
+    private static Path errorFile(PgBackRest pgBackRest) {
+        return pgBackRest.workDirectory().resolve("archive-error");
     }
 }

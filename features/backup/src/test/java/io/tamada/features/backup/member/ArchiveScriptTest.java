@@ -1,0 +1,140 @@
+package io.tamada.features.backup.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.repository.PgBackRestConfig;
+import io.tamada.features.backup.repository.PgBackRestProgram;
+import io.tamada.features.backup.repository.Repository;
+import io.tamada.features.backup.repository.RepositorySecrets;
+import io.tamada.platform.process.CleanEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the script against a real repository of pgBackRest.
+@Tag("slow")
+class ArchiveScriptTest {
+
+    private static final String PLACEHOLDER = "# This timeline was begun elsewhere.\n";
+    private static final String REAL = "1\t0/3000000\tno recovery target specified\n";
+    private static final String SEGMENT = "000000010000000000000001";
+
+    @TempDir static Path directory;
+
+    private static Path data;
+    private static Path repository;
+    private static Path script;
+    private static PgBackRest pgBackRest;
+
+    @BeforeAll
+    static void createRepository() throws Exception {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        data = directory.resolve("data");
+        repository = Files.createDirectory(directory.resolve("repository"));
+        List<String> initdb = new ArrayList<>();
+        if (CleanEnvironment.effectiveUser() == 0) {
+            initdb.addAll(List.of("setpriv", "--reuid=postgres"));
+        }
+        try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
+            Path newest = versions.max(Comparator.naturalOrder()).orElseThrow();
+            initdb.addAll(List.of(newest + "/bin/initdb", "--no-sync", "data"));
+        }
+        assertThat(run(new ProcessBuilder(initdb).directory(directory.toFile()))).isZero();
+        Path work = directory.resolve("it's 100% $work");
+        pgBackRest =
+                PgBackRest.configure(
+                        PgBackRestProgram.find(),
+                        new PgBackRestConfig(
+                                Repository.directory(repository.toString()),
+                                RepositorySecrets.NONE,
+                                "main",
+                                data),
+                        work);
+        var _ = pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "stanza-create", "--no-online");
+        script = work.resolve("pgbackrest-archive");
+        ArchiveScript.write(script, pgBackRest);
+    }
+
+    @Test
+    void aRealHistoryReplacesAPlaceholderAndIsNeverReplacedByOne() throws Exception {
+        String name = "00000002.history";
+        assertThat(archive(name, PLACEHOLDER)).isZero();
+        assertThat(archived(name)).singleElement().isEqualTo(PLACEHOLDER);
+        assertThat(archive(name, REAL)).isZero();
+        assertThat(archived(name)).singleElement().isEqualTo(REAL);
+        assertThat(archive(name, PLACEHOLDER)).isZero();
+        assertThat(archived(name)).singleElement().isEqualTo(REAL);
+    }
+
+    @Test
+    void aRepositoryThatCannotBeReadIsAFailureUntilItIsBack() throws Exception {
+        String name = "00000003.history";
+        Path elsewhere = Files.move(repository, directory.resolve("unmounted"));
+        try {
+            assertThat(archive(name, PLACEHOLDER)).isGreaterThan(1);
+            assertThat(archive(name, REAL)).isGreaterThan(1);
+            assertThat(ArchiveScript.lastError(pgBackRest))
+                    .contains("archive.info")
+                    .hasLineCount(1);
+        } finally {
+            Files.move(elsewhere, repository);
+        }
+        assertThat(archived(name)).isEmpty();
+        assertThat(archive(name, REAL)).isZero();
+        assertThat(ArchiveScript.lastError(pgBackRest)).isNull();
+    }
+
+    @Test
+    void onlyAStandbySkipsASegmentThatWasGivenUp() throws Exception {
+        Files.createFile(data.resolve("pg_wal/archive_status/" + SEGMENT + ".done"));
+        Path signal = Files.createFile(data.resolve("standby.signal"));
+        assertThat(archive(SEGMENT)).isZero();
+        Files.delete(signal);
+        assertThat(files(SEGMENT)).isEmpty();
+        assertThat(archive(SEGMENT)).isZero();
+        assertThat(files(SEGMENT)).hasSize(1);
+    }
+
+    private static int archive(String name, String contents) throws Exception {
+        Files.writeString(data.resolve("pg_wal").resolve(name), contents);
+        return archive(name);
+    }
+
+    /// Every run has variables that would send the file elsewhere, or silently drop it.
+    private static int archive(String name) throws Exception {
+        var command = new ProcessBuilder(script.toString(), "pg_wal/" + name);
+        command.environment().put("PGBACKREST_REPO1_PATH", directory.resolve("other").toString());
+        command.environment().put("PGBACKREST_ARCHIVE_PUSH_QUEUE_MAX", "0");
+        return run(command.directory(data.toFile()));
+    }
+
+    private static int run(ProcessBuilder command) throws Exception {
+        Process process = command.redirectErrorStream(true).start();
+        process.getInputStream().transferTo(System.out);
+        return process.waitFor();
+    }
+
+    private static List<String> archived(String name) throws IOException {
+        List<String> contents = new ArrayList<>();
+        for (Path file : files(name)) {
+            contents.add(Files.readString(file));
+        }
+        return contents;
+    }
+
+    private static List<Path> files(String prefix) throws IOException {
+        try (Stream<Path> files = Files.walk(repository)) {
+            return files.filter(it -> String.valueOf(it.getFileName()).startsWith(prefix)).toList();
+        }
+    }
+}
