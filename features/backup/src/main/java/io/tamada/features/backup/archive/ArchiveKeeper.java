@@ -1,22 +1,132 @@
 package io.tamada.features.backup.archive;
 
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.postgres.ServerStatus;
+import io.tamada.features.api.FeatureThreads;
+import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
+import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.report.ArchiverStatus;
+import io.tamada.features.backup.repository.Repository;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+/// Keeps the WAL archive free of gaps, and keeps a failing repository from filling the disks. One
+/// thread observes the local server in either role, and another one works with the repository.
 public final class ArchiveKeeper {
-    public ArchiveKeeper(BackupServices services) {} // TO BE WRITTEN
+
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveKeeper.class);
+    private static final Duration OBSERVE_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(1);
+
+    private final BackupServices services;
+    private final ArchiveSession session;
+
+    /// Null unless the server was a primary when it was last observed.
+    private volatile @Nullable PrimaryArchiver primary;
+
+    /// Whether the slot has been dropped since the repository was removed from the configuration.
+    private boolean isSlotDropped;
+
+    public ArchiveKeeper(BackupServices services) {
+        this.services = services;
+        this.session = new ArchiveSession(services);
+    }
 
     /// Called once, when the cluster first has a repository.
-    public void start() {}
+    public void start() {
+        var standby = new StandbyRetention(services, session);
+        FeatureThreads threads = services.context().threads();
+        threads.repeat("archive", OBSERVE_INTERVAL, () -> observe(standby));
+        threads.repeat("archive-repair", REPAIR_INTERVAL, this::repair);
+    }
 
-    /// Whether archiving works, and this primary has archived what its predecessor had left.
+    /// Whether archiving works, and this primary has archived what its predecessor had left. That
+    /// is also the case if a gap could not be filled.
     public boolean isArchiveComplete() {
-        return true;
+        PrimaryArchiver archiver = current();
+        return archiver != null && archiver.isComplete();
     }
 
     /// Answers from memory. Returns null unless this member runs the primary and has a repository.
     public @Nullable ArchiverStatus status() {
-        return null;
+        PrimaryArchiver archiver = current();
+        return archiver == null ? null : archiver.status();
+    }
+
+    /// Returns null if the role, the timeline or the repository has changed since the observation.
+    private @Nullable PrimaryArchiver current() {
+        PrimaryArchiver archiver = primary;
+        ServerStatus server = serverStatus();
+        return archiver != null
+                        && server != null
+                        && !server.inRecovery()
+                        && archiver.isFor(server.timeline().id(), services.settings().repository())
+                ? archiver
+                : null;
+    }
+
+    private @Nullable ServerStatus serverStatus() {
+        Snapshot snapshot = services.context().snapshot();
+        return snapshot == null ? null : snapshot.postgres().status();
+    }
+
+    private void repair() throws InterruptedException {
+        PrimaryArchiver archiver = current();
+        if (archiver != null) {
+            archiver.repair().tick();
+        }
+    }
+
+    private void observe(StandbyRetention standby) {
+        Repository repository = services.settings().repository();
+        if (serverStatus() == null || (repository == null && isSlotDropped)) {
+            session.close();
+            return;
+        }
+        ArchiveSettings settings = ArchiveSettings.of(services.clusterConfig());
+        try {
+            ArchiveObservation server = session.observe();
+            isSlotDropped = repository == null && server.slot() == null;
+            if (repository == null) {
+                primary = null;
+                if (!isSlotDropped) {
+                    session.dropSlot();
+                }
+            } else if (server.isStandby()) {
+                primary = null;
+                standby.update(server, settings);
+            } else {
+                archiverFor(server, repository).update(server, settings);
+            }
+        } catch (SQLException | IOException failure) {
+            // This is normal while the server is being stopped or rewound.
+            String problem = "The state of archiving cannot be determined: " + failure;
+            LOG.debug("{}", problem);
+            PrimaryArchiver archiver = current();
+            if (archiver != null) {
+                archiver.updateUnobservable(problem, settings);
+            }
+        }
+    }
+
+    private PrimaryArchiver archiverFor(ArchiveObservation server, Repository repository)
+            throws IOException {
+        PrimaryArchiver archiver = primary;
+        if (archiver == null || !archiver.isFor(server.timeline(), repository)) {
+            Ancestry ancestry =
+                    Objects.requireNonNullElse(
+                            server.wal().history(server.timeline()),
+                            new Ancestry(server.timeline(), List.of()));
+            archiver = new PrimaryArchiver(services, session, repository, ancestry);
+            primary = archiver;
+        }
+        return archiver;
     }
 }

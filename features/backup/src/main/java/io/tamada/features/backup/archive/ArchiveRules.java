@@ -1,0 +1,104 @@
+package io.tamada.features.backup.archive;
+
+import io.tamada.core.slot.ArchiveSlot;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.Ancestry;
+import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.report.ReadableUnits;
+import io.tamada.postgres.config.ManagedArchiveCommand;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which WAL is kept, archived later, or given up.
+final class ArchiveRules {
+
+    /// Unarchived WAL may take four fifths of the space that is available to it. The rest has to
+    /// last until a checkpoint has removed the files.
+    private static final int UNARCHIVED_PER_FREE_BYTE = 4;
+
+    /// This is twice the free space at which the HA loop drops the [ArchiveSlot].
+    private static final long MIN_FREE_BYTES = 2 * ArchiveSlot.HARMLESS_BYTES;
+
+    private ArchiveRules() {}
+
+    /// Returns why a server with these parameters does not archive to the repository, or null if it
+    /// does. A command of the user is not quoted, because it may contain a password.
+    static @Nullable String misconfiguration(
+            String mode, String command, String library, Path stateDirectory) {
+        if (mode.equals("off")) {
+            return "archive_mode is off. Set it to on, and restart PostgreSQL.";
+        }
+        if (!library.isEmpty()) {
+            return "archive_library is set, and overrides the archive_command of Tamada. Remove it.";
+        }
+        return command.equals(
+                        ManagedArchiveCommand.resolve(
+                                ManagedArchiveCommand.ARCHIVE, stateDirectory))
+                ? null
+                : "archive_command is not the command that Tamada manages. Remove it from postgresql.auto.conf and from the node's configuration file, or run tamada backup setup again.";
+    }
+
+    /// Returns why unarchived WAL must be given up, or null if it can be kept.
+    ///
+    /// @param limit 0 if there is none.
+    /// @param isFailing whether archiving has a problem. A disk that is full of recycled segments
+    ///     has little free space even while archiving works.
+    static @Nullable String whyGiveUp(long unarchived, long limit, long free, boolean isFailing) {
+        if (unarchived <= ArchiveSlot.HARMLESS_BYTES) {
+            return null;
+        }
+        if (limit > 0 && unarchived > limit) {
+            return "it exceeds %s (%s)"
+                    .formatted(
+                            ArchiveSettings.MAX_UNARCHIVED_WAL.key(), ReadableUnits.bytes(limit));
+        }
+        return free < unarchived / UNARCHIVED_PER_FREE_BYTE || (isFailing && free < MIN_FREE_BYTES)
+                ? "only %s of the disk are free".formatted(ReadableUnits.bytes(free))
+                : null;
+    }
+
+    /// Returns the part of a backlog that is discarded.
+    ///
+    /// The oldest segment stays, because a push that hangs may have opened it, and would store
+    /// other contents if the file were recycled. The newest segment stays, so that the gap is
+    /// visible in the repository as soon as archiving works again.
+    static List<WalSegment> discardable(List<WalSegment> backlog) {
+        return backlog.size() < 3 ? List.of() : backlog.subList(1, backlog.size() - 1);
+    }
+
+    /// Returns the position before which all WAL is archived or given up.
+    ///
+    /// @param current the segment that was being written before the backlog was listed.
+    /// @param givenUpBefore the number of the first segment that has not been given up.
+    static Lsn archivedLsn(List<WalSegment> backlog, WalSegment current, long givenUpBefore) {
+        return backlog.stream()
+                .filter(it -> it.number() >= givenUpBefore && it.number() < current.number())
+                .findFirst()
+                .orElse(current)
+                .start();
+    }
+
+    /// Returns the complete segments of this history that a backup needs and the archive lacks.
+    ///
+    /// @param local the segments in `pg_wal`. They include abandoned WAL, and recycled files whose
+    ///     names lie beyond the end of their timeline.
+    static List<WalSegment> missing(
+            List<WalSegment> local, Ancestry ancestry, WalSegment current, Catalog catalog) {
+        List<BackupEntry> usable = catalog.backups().stream().filter(ancestry::includes).toList();
+        if (usable.isEmpty()) {
+            return List.of();
+        }
+        // Retention removes the WAL after an old kept backup on purpose.
+        BackupEntry oldest =
+                usable.stream().filter(it -> !it.isKept()).findFirst().orElse(usable.getLast());
+        return local.stream()
+                .filter(it -> it.number() >= oldest.firstSegment().number())
+                .filter(it -> it.number() < current.number())
+                .filter(it -> it.equals(ancestry.segment(it.number(), it.size())))
+                .filter(it -> !catalog.archive().contains(it))
+                .toList();
+    }
+}

@@ -1,0 +1,107 @@
+package io.tamada.features.backup.archive;
+
+import io.tamada.core.member.Member;
+import io.tamada.core.time.Monotonic;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.archive.ArchiveSession.ArchiveObservation;
+import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.report.ArchiverStatus;
+import io.tamada.features.backup.repository.BackupException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes a standby retain the WAL that the leader has not archived yet, within the same limits as
+/// on the leader.
+final class StandbyRetention {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyRetention.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+    private final BackupServices services;
+    private final ArchiveSession session;
+    private Monotonic pollAt;
+
+    StandbyRetention(BackupServices services, ArchiveSession session) {
+        this.services = services;
+        this.session = session;
+        this.pollAt = services.context().clock().now();
+    }
+
+    void update(ArchiveObservation server, ArchiveSettings settings) throws IOException {
+        Lsn slot = server.slot();
+        if (slot == null) {
+            session.maintainSlot(server, null);
+            return;
+        }
+        Monotonic now = services.context().clock().now();
+        // No WAL is given up before the leader has been queried again.
+        if (now.isBefore(pollAt) && whyGiveUp(server, slot, settings, true) == null) {
+            return;
+        }
+        pollAt = now.plus(POLL_INTERVAL);
+        ArchiverStatus leader = leaderStatus();
+        String archived = leader == null ? null : leader.archivedLsn();
+        Lsn target = archived == null ? slot : Lsn.max(slot, Lsn.parse(archived));
+        boolean isFailing = leader == null || leader.problem() != null;
+        String reason = whyGiveUp(server, target, settings, isFailing);
+        // WAL that was replayed after the observation may come from a newer leader.
+        boolean releasesAll = reason != null || target.isAfter(server.position());
+        session.maintainSlot(server, releasesAll ? server.position() : target);
+        if (reason != null) {
+            LOG.warn(
+                    "This standby no longer retains the unarchived WAL from {} on, because {}. If it is promoted before that WAL is archived, the archive will have a gap.",
+                    target,
+                    reason);
+            session.requestCheckpoint();
+        }
+        if (isFailing) {
+            limitOwnBacklog(server, settings);
+        }
+    }
+
+    /// A former primary keeps all later WAL until it has archived the segments that it has left.
+    /// The archive script skips a segment that is discarded here.
+    private void limitOwnBacklog(ArchiveObservation server, ArchiveSettings settings)
+            throws IOException {
+        List<WalSegment> backlog = server.wal().backlog();
+        if (backlog.isEmpty() || server.misconfiguration() != null) {
+            return;
+        }
+        String reason = whyGiveUp(server, backlog.getFirst().start(), settings, true);
+        if (reason != null) {
+            server.wal().discard(backlog);
+            LOG.warn(
+                    "This standby has discarded the WAL from {} to {}, which it could not archive as the primary, because {}.",
+                    backlog.getFirst(),
+                    backlog.getLast(),
+                    reason);
+        }
+    }
+
+    private static @Nullable String whyGiveUp(
+            ArchiveObservation server, Lsn from, ArchiveSettings settings, boolean isFailing)
+            throws IOException {
+        return ArchiveRules.whyGiveUp(
+                server.position().bytesSince(from),
+                settings.maxUnarchivedBytes(),
+                server.wal().freeBytes(),
+                isFailing);
+    }
+
+    private @Nullable ArchiverStatus leaderStatus() {
+        Member leader = services.view().leaderMember();
+        try {
+            return leader == null
+                    ? null
+                    : services.query(leader, ArchiverStatus.PATH, ArchiverStatus.class);
+        } catch (BackupException failure) {
+            LOG.debug("It is not known how much WAL is archived. {}", failure.reason());
+            return null;
+        }
+    }
+}
