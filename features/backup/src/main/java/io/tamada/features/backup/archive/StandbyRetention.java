@@ -11,6 +11,8 @@ import io.tamada.features.backup.repository.BackupException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,11 +77,23 @@ final class StandbyRetention {
         String reason = whyGiveUp(server, backlog.getFirst().start(), settings, true);
         if (reason != null) {
             server.wal().discard(backlog);
+            killPushes(backlog);
             LOG.warn(
                     "This standby has discarded the WAL from {} to {}, which it could not archive as the primary, because {}.",
                     backlog.getFirst(),
                     backlog.getLast(),
                     reason);
+        }
+    }
+
+    /// The agent keeps the WAL for as long as its own push of one of these segments hangs.
+    private static void killPushes(List<WalSegment> segments) {
+        Set<String> paths = segments.stream().map(it -> "pg_wal/" + it).collect(Collectors.toSet());
+        for (ProcessHandle process : ProcessHandle.current().descendants().toList()) {
+            List<String> arguments = process.info().arguments().map(List::of).orElse(List.of());
+            if (arguments.contains("archive-push") && paths.contains(arguments.getLast())) {
+                boolean _ = process.destroyForcibly();
+            }
         }
     }
 
