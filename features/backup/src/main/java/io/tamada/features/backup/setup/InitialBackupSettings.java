@@ -145,7 +145,7 @@ public record InitialBackupSettings(Repository repository, RepositorySecrets sec
         List<String> off = SetupRules.needRestart(members);
         return off.isEmpty()
                 ? null
-                : "archive_mode is off on %s, and turning it on requires a restart. Run tamada edit-config -p archive_mode=on -p archive_command=true, and then tamada restart --rolling."
+                : "archive_mode is off on %s, and turning it on requires a restart. Run tamada edit-config -p archive_mode=on -p archive_command=/bin/true, and then tamada restart --rolling."
                         .formatted(String.join(", ", off));
     }
 
