@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
@@ -38,6 +39,18 @@ final class SecretCipher {
                     .getEncoded();
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("every JVM has PBKDF2", impossible);
+        }
+    }
+
+    /// Returns an HMAC of the text in Base64.
+    static String fingerprint(byte[] key, String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, "HmacSHA256"));
+            return Base64.getEncoder()
+                    .encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every JVM has HMAC-SHA256", impossible);
         }
     }
 

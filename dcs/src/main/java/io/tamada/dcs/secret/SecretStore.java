@@ -3,7 +3,6 @@ package io.tamada.dcs.secret;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.Bytes;
@@ -11,7 +10,6 @@ import io.tamada.dcs.kv.EtcdKv;
 import io.tamada.dcs.kv.KeyRange;
 import io.tamada.dcs.kv.KvResult;
 import io.tamada.dcs.kv.Txn;
-import io.tamada.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,15 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Stores named secrets in one etcd key. The values are encrypted with a random data key, and the
 /// data key is encrypted (wrapped) with a key that is derived from the cluster secret.
 ///
 /// An agent keeps a copy of the data key in its state directory. When its cluster secret has been
 /// changed, it uses that copy to wrap the data key with the new secret. No value is encrypted
-/// again. An agent whose own secret has not changed never rewraps, so two members with different
-/// secrets do not undo each other's work.
+/// again. While the secrets of the members differ, that of the leader prevails. See
+/// docs/concepts/secret-store.md for the format.
 public final class SecretStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SecretStore.class);
 
     private static final int VERSION = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -54,7 +56,8 @@ public final class SecretStore {
     private final @Nullable Path keyFile;
     private final int iterations;
 
-    private byte @Nullable [] dataKey;
+    /// The copy of a command, which has no file.
+    private @Nullable DataKeyCopy remembered;
 
     /// @param keyFile the local copy of the data key; null for a command, which keeps none.
     public SecretStore(EtcdKv kv, ClusterKeys keys, String clusterSecret, @Nullable Path keyFile) {
@@ -76,17 +79,24 @@ public final class SecretStore {
 
     /// Returns null if the store has no secret with this name.
     public synchronized @Nullable String get(String name) throws SecretStoreException {
-        StoredDocument stored = read();
-        JsonNode value = stored.json().path(VALUES).path(name);
-        if (!value.isTextual()) {
-            return null;
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredDocument stored = read();
+            JsonNode value = stored.json().path(VALUES).get(name);
+            if (value == null) {
+                return null;
+            }
+            byte[] dataKey = unlock(stored, false);
+            if (dataKey != null) {
+                byte[] plain = SecretCipher.decrypt(dataKey, VALUES + "/" + name, value.asText());
+                if (plain == null) {
+                    throw new SecretStoreException(
+                            "The secret %s in the etcd key %s is damaged."
+                                    .formatted(name, key.text()));
+                }
+                return new String(plain, StandardCharsets.UTF_8);
+            }
         }
-        byte[] plain = SecretCipher.decrypt(unlock(stored), VALUES + "/" + name, value.asText());
-        if (plain == null) {
-            throw new SecretStoreException(
-                    "The secret %s in the etcd key %s is damaged.".formatted(name, key.text()));
-        }
-        return new String(plain, StandardCharsets.UTF_8);
+        throw contended();
     }
 
     /// Adds or replaces a secret. The first secret creates the store.
@@ -94,12 +104,18 @@ public final class SecretStore {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredDocument stored = read();
             // An empty store gets a new data key, so it does not matter whether it can be unlocked.
-            byte[] secretKey =
-                    stored.json().path(VALUES).isEmpty() ? initialize(stored) : unlock(stored);
+            boolean isNew = stored.json().path(VALUES).isEmpty();
+            byte[] secretKey = isNew ? initialize(stored) : unlock(stored, false);
+            if (secretKey == null) {
+                continue;
+            }
             stored.json()
                     .withObjectProperty(VALUES)
                     .put(name, SecretCipher.encrypt(secretKey, VALUES + "/" + name, utf8(value)));
             if (write(stored)) {
+                if (isNew) {
+                    remember(stored, secretKey);
+                }
                 return;
             }
         }
@@ -121,41 +137,73 @@ public final class SecretStore {
         throw contended();
     }
 
+    /// Renews the local copy of the data key, and wraps the data key again if this node's secret
+    /// has changed.
+    ///
+    /// @param isLeader whether to do so also if another member has used another secret, or if the
+    ///     wrapped key is damaged. Only one member does this, so the members do not take turns.
+    public synchronized void refresh(boolean isLeader) throws SecretStoreException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredDocument stored = read();
+            if (stored.json().path(VALUES).isEmpty() || unlock(stored, isLeader) != null) {
+                return;
+            }
+        }
+        throw contended();
+    }
+
     private byte[] initialize(StoredDocument stored) {
         byte[] created = SecretCipher.randomBytes(SecretCipher.KEY_BYTES);
         stored.json().put("version", VERSION);
         stored.json().put(KEY_CHECK, SecretCipher.encrypt(created, KEY_CHECK, new byte[0]));
         wrap(stored, created);
-        dataKey = created;
         return created;
     }
 
-    private byte[] unlock(StoredDocument stored) throws SecretStoreException {
-        byte[] known = dataKey;
-        if (known != null && isKeyOf(stored, known)) {
-            return known;
+    /// Returns the data key, or null if the document has changed and must be read again.
+    ///
+    /// @param verifiesWrapping whether to check that this node's secret unwraps the stored key,
+    ///     even if the local copy makes that unnecessary.
+    private byte @Nullable [] unlock(StoredDocument stored, boolean verifiesWrapping)
+            throws SecretStoreException {
+        DataKeyCopy copy = keyFile == null ? remembered : DataKeyCopy.read(keyFile);
+        if (copy != null && !isKeyOf(stored, copy.dataKey())) {
+            copy = null;
         }
-        JsonNode copy = readKeyFile();
-        byte[] copied = base64(copy.path("data_key"));
-        boolean hasCopy = isKeyOf(stored, copied);
-        boolean hasSameSecret =
-                SecretCipher.decrypt(copied, clusterSecret, copy.path("secret_check").asText())
-                        != null;
-        byte[] found = hasCopy && hasSameSecret ? copied : unwrap(stored);
-        if (found == null && hasCopy) {
-            wrap(stored, copied);
-            if (!write(stored)) {
-                throw contended();
+        if (copy != null
+                && copy.isFor(clusterSecret)
+                && (!verifiesWrapping || copy.isOf(stored.json().path(WRAPPED_KEY)))) {
+            return copy.dataKey();
+        }
+        byte[] unwrapped = unwrap(stored);
+        if (unwrapped != null && isKeyOf(stored, unwrapped)) {
+            remember(stored, unwrapped);
+            return unwrapped;
+        } else if (copy != null) {
+            wrap(stored, copy.dataKey());
+            if (write(stored)) {
+                LOG.info("The secret store is now encrypted with the secret of this node");
+                remember(stored, copy.dataKey());
             }
-            found = copied;
+            return null;
         }
-        if (found == null) {
-            throw new SecretStoreException(
-                    "The secret store cannot be decrypted, because this node's cluster secret differs from the one with which the store was written. Give every node the same secret.");
+        throw unwrapped != null
+                ? damaged()
+                : new SecretStoreException(
+                        "The secret store cannot be decrypted. This node's cluster secret differs from the one with which the store was written, or the etcd key %s is damaged. Give every node the same secret."
+                                .formatted(key.text()));
+    }
+
+    private void remember(StoredDocument stored, byte[] dataKey) throws SecretStoreException {
+        DataKeyCopy copy = DataKeyCopy.of(dataKey, clusterSecret, stored.json().path(WRAPPED_KEY));
+        remembered = copy;
+        try {
+            if (keyFile != null) {
+                copy.write(keyFile);
+            }
+        } catch (IOException failure) {
+            throw new SecretStoreException("%s cannot be written: %s".formatted(keyFile, failure));
         }
-        writeKeyFile(found, hasCopy && hasSameSecret);
-        dataKey = found;
-        return found;
     }
 
     private static boolean isKeyOf(StoredDocument stored, byte[] candidate) {
@@ -173,44 +221,17 @@ public final class SecretStore {
                 .put("key", SecretCipher.encrypt(wrapping, WRAPPED_KEY, secretKey));
     }
 
-    private byte @Nullable [] unwrap(StoredDocument stored) throws SecretStoreException {
+    private byte @Nullable [] unwrap(StoredDocument stored) {
         JsonNode wrapped = stored.json().path(WRAPPED_KEY);
         byte[] salt = base64(wrapped.path("salt"));
         int rounds = wrapped.path("iterations").asInt();
         if (salt.length == 0 || rounds < 1 || rounds > 10 * ITERATIONS) {
-            throw damaged();
+            return null;
         }
         return SecretCipher.decrypt(
                 SecretCipher.deriveKey(clusterSecret, salt, rounds),
                 WRAPPED_KEY,
                 wrapped.path("key").asText());
-    }
-
-    /// A copy that is missing or damaged is replaced, so it is not an error.
-    private JsonNode readKeyFile() {
-        try {
-            String text = keyFile == null ? null : DurableFiles.readOrNull(keyFile);
-            return text == null ? MissingNode.getInstance() : MAPPER.readTree(text);
-        } catch (IOException _) {
-            return MissingNode.getInstance();
-        }
-    }
-
-    private void writeKeyFile(byte[] secretKey, boolean isCurrent) throws SecretStoreException {
-        if (keyFile == null || isCurrent) {
-            return;
-        }
-        ObjectNode copy =
-                MAPPER.createObjectNode()
-                        .put("data_key", Base64.getEncoder().encodeToString(secretKey))
-                        .put(
-                                "secret_check",
-                                SecretCipher.encrypt(secretKey, clusterSecret, new byte[0]));
-        try {
-            DurableFiles.replace(keyFile, copy + "\n");
-        } catch (IOException failure) {
-            throw new SecretStoreException("%s cannot be written: %s".formatted(keyFile, failure));
-        }
     }
 
     private StoredDocument read() throws SecretStoreException {

@@ -39,7 +39,11 @@ public final class SecretStores {
         if (etcd == null) {
             throw new SecretStoreException("The agent is not connected to etcd yet.");
         }
-        return open(context.settings(), etcd, context.stateDirectory().resolve("secret-store-key"));
+        return open(context.settings(), etcd, keyFile(context));
+    }
+
+    static Path keyFile(FeatureContext context) {
+        return context.stateDirectory().resolve("secret-store-key");
     }
 
     /// Opens the store for a command that runs on a node.
@@ -72,7 +76,7 @@ public final class SecretStores {
         return node.secret().reveal();
     }
 
-    private static String read(String file) throws SecretStoreException {
+    static String read(String file) throws SecretStoreException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             bytes = in.readNBytes(MAX_FILE_BYTES + 1);
@@ -80,7 +84,8 @@ public final class SecretStores {
             throw new SecretStoreException(
                     "tamada.secret_file: %s cannot be read: %s".formatted(file, failure));
         }
-        String secret = new String(bytes, StandardCharsets.UTF_8).strip();
+        // An editor may add a byte order mark on one node, which must not change the secret.
+        String secret = new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
         if (bytes.length > MAX_FILE_BYTES
                 || secret.length() < TamadaSettings.Node.MINIMUM_SECRET_LENGTH
                 || secret.lines().count() > 1) {

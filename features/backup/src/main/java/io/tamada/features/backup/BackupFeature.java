@@ -7,6 +7,7 @@ import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.Feature;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.FeatureThreads;
+import io.tamada.features.api.SecretStoreKeeper;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.create.BackupScheduler;
 import io.tamada.features.backup.member.BackupServices;
@@ -33,6 +34,7 @@ final class BackupFeature implements Feature {
     private final ArchiveKeeper archive;
     private final ReadinessProbe readiness;
     private final AutomaticSetup automaticSetup;
+    private final SecretStoreKeeper secretStore;
     private final BackupMeters meters;
 
     private @Nullable ClusterConfig observedConfig;
@@ -47,6 +49,7 @@ final class BackupFeature implements Feature {
         this.archive = new ArchiveKeeper(services);
         this.readiness = new ReadinessProbe(services);
         this.automaticSetup = new AutomaticSetup(services);
+        this.secretStore = new SecretStoreKeeper(context, services::isPrimaryLeader);
         this.meters = new BackupMeters(services, archive::status);
     }
 
@@ -69,6 +72,7 @@ final class BackupFeature implements Feature {
             return;
         }
         observedConfig = snapshot.config();
+        secretStore.startIfUsed();
         if (BackupSettings.of(snapshot.config()).repository() != null) {
             hasThreads = true;
             startThreads();
@@ -91,6 +95,7 @@ final class BackupFeature implements Feature {
         try {
             if (services.settings().repository() != null) {
                 var _ = services.pgBackRest();
+                secretStore.startIfUsed();
             }
         } catch (BackupException failure) {
             problem = failure.reason();

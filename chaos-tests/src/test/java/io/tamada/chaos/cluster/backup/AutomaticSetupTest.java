@@ -1,0 +1,116 @@
+package io.tamada.chaos.cluster.backup;
+
+import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tamada.chaos.cluster.Await;
+import io.tamada.chaos.cluster.Clusters;
+import io.tamada.chaos.cluster.Launched;
+import io.tamada.chaos.cluster.TestCluster;
+import io.tamada.chaos.cluster.TestNode;
+import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// A cluster whose nodes name a repository in their files, from its first backup to a change of the
+/// secret and `tamada backup disable`.
+@Tag("slow")
+class AutomaticSetupTest {
+
+    @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+
+    private static final String PASSPHRASE = "hush-passphrase-42";
+
+    @Test
+    void theLeaderSetsUpBackupsOnceAndKeepsTheirSecrets() throws IOException {
+        TestCluster cluster = CLUSTERS.planned(BackedUpCluster.plan(1));
+        Path secret = cluster.directory().resolve("secret");
+        Path repository = cluster.directory().resolve("repository");
+        Launched.giveToPostgres(Files.writeString(secret, "the first cluster secret\n"));
+        // This file makes the first attempt fail.
+        Files.createFile(repository);
+        String section =
+                "tamada: {secret_file: %s, backup: {initial: {repository: %s, passphrase: %s}}}\n"
+                        .formatted(secret, repository, PASSPHRASE);
+        TestNode first = cluster.nodes().getFirst();
+        first.editConfig(text -> text + section);
+        cluster.start();
+
+        awaitLog(first, "could not be set up");
+        Files.delete(repository);
+        Launched.giveToPostgres(Files.createDirectory(repository));
+        awaitLog(first, "Backups to " + repository + " are set up");
+        assertThat(cluster.tamada("backup", "status"))
+                .contains(repository + " (encrypted)", "Restorable:  from");
+
+        Files.writeString(secret, "the second cluster secret\n");
+        awaitLog(first, "The secret store is now encrypted with the secret of this node");
+        TestNode joined = cluster.addNode("node2");
+        joined.editConfig(text -> text + section);
+        joined.start();
+        Path state = Path.of(joined.dataDirectory() + ".tamada");
+        Path configFile = state.resolve("backup/pgbackrest.conf");
+        Await.until(
+                "the configuration of pgBackRest on the new node",
+                TIMEOUT,
+                () -> Files.exists(configFile),
+                () -> joined.agent().tail(20));
+        assertThat(configFile).content().contains(PASSPHRASE);
+
+        String store = cluster.etcd().value("/service/" + cluster.scope() + ".tamada-secrets");
+        String wrappedKey = ApiJson.parse(store).at("/wrapped_key/key").asText();
+        String dataKey =
+                ApiJson.parse(Files.readString(state.resolve("secret-store-key")))
+                        .path("data_key")
+                        .asText();
+        assertThat(List.of(cluster.etcd().prefix("/"), first.agent().output(), report(cluster)))
+                .allSatisfy(text -> assertThat(text).doesNotContain(PASSPHRASE, dataKey))
+                .last()
+                .asString()
+                .contains("initial", "member-" + first.name())
+                .doesNotContain(wrappedKey, "repo1-", "before-setup");
+
+        cluster.tamada("backup", "disable", "--force");
+        Await.until(
+                "a configuration that rules out another automatic setup",
+                TIMEOUT,
+                () -> backupSection(first).equals("false,"),
+                () -> backupSection(first));
+    }
+
+    private static String backupSection(TestNode node) {
+        JsonNode section = node.rest("/config").json().at("/tamada/backup");
+        return section.path("automatic_setup").asText() + "," + section.path("repository").asText();
+    }
+
+    private static void awaitLog(TestNode node, String text) {
+        Await.until(
+                text,
+                TIMEOUT,
+                () -> node.agent().output().contains(text),
+                () -> node.agent().tail(20));
+    }
+
+    /// Returns the names and the contents of all files in a new report.
+    private static String report(TestCluster cluster) throws IOException {
+        Path archive = cluster.directory().resolve("report.zip");
+        cluster.tamada("report", "--output", archive.toString());
+        StringBuilder text = new StringBuilder();
+        try (var zip = new ZipInputStream(Files.newInputStream(archive))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                text.append(entry.getName())
+                        .append(new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        return text.toString();
+    }
+}

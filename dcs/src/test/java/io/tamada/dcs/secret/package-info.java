@@ -1,0 +1,5 @@
+/// Tests of the secret store.
+@NullMarked
+package io.tamada.dcs.secret;
+
+import org.jspecify.annotations.NullMarked;
