@@ -12,6 +12,8 @@ export type Pooler = Schemas["ClusterOverview.PoolerOverview"];
 export type Health = Overview["health"];
 export type ClusterEvent = Schemas["ClusterEvent"];
 export type Inspection = Schemas["CommandSchemas.InspectionReport"];
+export type BackupOverview = Schemas["BackupOverview"];
+export type Backup = Schemas["BackupDocument"];
 
 /** The dynamic configuration is free-form JSON. */
 export type Json = string | number | boolean | null | Json[] | Config;
@@ -92,5 +94,54 @@ export function useDocument<T>(path: string, everyMs: number, version = 0): { va
       clearTimeout(timer);
     };
   }, [path, everyMs, version]);
+  return state;
+}
+
+const BACKUPS_POLL_MS = 5000;
+/** The agent waits for the repository, for the leader and for etcd before it responds. */
+const BACKUPS_TIMEOUT_MS = 10_000;
+
+async function readBackups(path: string): Promise<{ value?: BackupOverview; error?: string }> {
+  try {
+    const response = await fetch(path, { cache: "no-store", signal: AbortSignal.timeout(BACKUPS_TIMEOUT_MS) });
+    const body = await response.json();
+    if (response.ok && Array.isArray(body.backups)) return { value: body };
+    // Patroni responds to an unknown path with its status document.
+    return response.status === 404 || body.patroni
+      ? { error: "This member runs a release without backups. Upgrade it, or open the dashboard on another member." }
+      : { error: `This agent cannot report the backups. ${body.detail ?? ""}` };
+  } catch {
+    return { error: "The agent has not responded to the request for the backups." };
+  }
+}
+
+/** Polls only while the tab is visible, because a request can make the agent list the repository. */
+export function useBackups(): { value?: BackupOverview; error?: string } {
+  const [state, setState] = useState<{ value?: BackupOverview; error?: string }>({});
+  const [hidden, setHidden] = useState(document.hidden);
+  useEffect(() => {
+    const update = () => setHidden(document.hidden);
+    document.addEventListener("visibilitychange", update);
+    return () => document.removeEventListener("visibilitychange", update);
+  }, []);
+  useEffect(() => {
+    let wanted = true;
+    let timer = 0;
+    let path = "/v1/backups";
+    async function poll() {
+      const news = await readBackups(path);
+      // A listing from before a failover lacks the new timeline, so it is not reused for the usual minute.
+      path = news.value?.recoverable === false ? "/v1/backups?max_age=10" : "/v1/backups";
+      if (wanted) {
+        setState(({ value }) => ({ value, ...news }));
+        timer = window.setTimeout(poll, BACKUPS_POLL_MS);
+      }
+    }
+    if (!hidden) poll();
+    return () => {
+      wanted = false;
+      clearTimeout(timer);
+    };
+  }, [hidden]);
   return state;
 }

@@ -3,6 +3,7 @@ import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { MEMBER_ACTIONS, resume } from "./actions";
 import { type ClusterEvent, type Config, type Login, type Overview, useDocument } from "./api";
+import { Backups } from "./backups";
 import { ConfigForm, Settings } from "./config";
 import { ActionForm, LoginForm, LoginPrompt, PauseForm } from "./forms";
 import { Chart, Events, LastChange } from "./history";
@@ -18,6 +19,17 @@ const SLOW_POLL_MS = 30_000;
 type Choice =
   | { what: "Log in" | "Pause" | "Resume" | "Edit configuration"; member?: undefined }
   | { what: MemberChoice; member: string };
+
+/** The fragment of the address selects the view, so that a view can be bookmarked. */
+function useFragment(): string {
+  const [fragment, setFragment] = useState(location.hash);
+  useEffect(() => {
+    const update = () => setFragment(location.hash);
+    addEventListener("hashchange", update);
+    return () => removeEventListener("hashchange", update);
+  }, []);
+  return fragment;
+}
 
 function App() {
   const { value: cluster, error } = useDocument<Overview>("/ui/overview", FAST_POLL_MS);
@@ -40,6 +52,7 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
   const config = useDocument<Config>("/config", SLOW_POLL_MS, cluster.last_event).value ?? {};
   const [login, setLogin] = useState<Login>();
   const [choice, setChoice] = useState<Choice>();
+  const showsBackups = useFragment() === "#backups";
   const close = () => setChoice(undefined);
   const pauseOrResume = cluster.pause ? "Resume" : "Pause";
 
@@ -81,6 +94,14 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
         <h1>
           {cluster.scope} <span class="quiet">Tamada {cluster.tamada.version}</span>
         </h1>
+        <nav aria-label="Views">
+          <a href="#cluster" aria-current={!showsBackups && "page"}>
+            Cluster
+          </a>
+          <a href="#backups" aria-current={showsBackups && "page"}>
+            Backups
+          </a>
+        </nav>
         <div class="buttons">
           {!login && <span class="quiet">Not logged in</span>}
           <button type="button" onClick={() => setChoice({ what: pauseOrResume })}>
@@ -92,29 +113,35 @@ function Cluster({ cluster, error }: { cluster: Overview; error?: string }) {
         </div>
       </header>
       <main class={error && "stale"}>
-        <State cluster={cluster} error={error} />
-        <Card title="Members">
-          <Members cluster={cluster} onChoice={(what, member) => setChoice({ what, member })} />
-        </Card>
-        {cluster.poolers && <Poolers poolers={cluster.poolers} />}
-        <Layers cluster={cluster} />
-        <div class="columns">
-          <div>
-            <LastChange events={events} kind="failover" />
-            <LastChange events={events} kind="switchover" />
-            <Events events={events} />
-          </div>
-          <div>
-            <Chart title="WAL per second" trend={cluster.trend} column={1} />
-            <Chart title="Largest replication lag" trend={cluster.trend} column={2} />
-            <Card title="Configuration">
-              <Settings config={config} />
-              <button type="button" onClick={() => setChoice({ what: "Edit configuration" })}>
-                Edit configuration
-              </button>
+        {(!showsBackups || error || cluster.health !== "good") && <State cluster={cluster} error={error} />}
+        {showsBackups ? (
+          <Backups now={Date.parse(cluster.time)} />
+        ) : (
+          <>
+            <Card title="Members">
+              <Members cluster={cluster} onChoice={(what, member) => setChoice({ what, member })} />
             </Card>
-          </div>
-        </div>
+            {cluster.poolers && <Poolers poolers={cluster.poolers} />}
+            <Layers cluster={cluster} />
+            <div class="columns">
+              <div>
+                <LastChange events={events} kind="failover" />
+                <LastChange events={events} kind="switchover" />
+                <Events events={events} />
+              </div>
+              <div>
+                <Chart title="WAL per second" trend={cluster.trend} column={1} />
+                <Chart title="Largest replication lag" trend={cluster.trend} column={2} />
+                <Card title="Configuration">
+                  <Settings config={config} />
+                  <button type="button" onClick={() => setChoice({ what: "Edit configuration" })}>
+                    Edit configuration
+                  </button>
+                </Card>
+              </div>
+            </div>
+          </>
+        )}
       </main>
       {choice && (
         <Dialog title={choice.member ? `${choice.what}: ${choice.member}` : choice.what} onClose={close}>

@@ -79,7 +79,7 @@ export function ActionForm({
   );
 }
 
-function Command({ line }: { line: string }) {
+export function Command({ line }: { line: string }) {
   const code = useRef<HTMLElement>(null);
   // A page over plain HTTP has no navigator.clipboard.
   function copy() {

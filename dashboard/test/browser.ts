@@ -6,17 +6,13 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import axe from "axe-core";
-import { chromium, type Page } from "playwright-core";
+import type { Page } from "playwright-core";
+import { HOSTILE, launchChromium, look, see } from "./pages";
 
-const HOSTILE = "<img src=x onerror=alert(1)>";
 const HEALTHY = /node. is the leader\. Failover candidates: node., node.\.$/;
 const run = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: "utf8" }).trim();
 
-const browser = await chromium.launch({
-  executablePath: run("sh", "-c", "command -v chromium"),
-  args: ["--disable-quic"],
-});
+const browser = await launchChromium();
 const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
 context.setDefaultTimeout(60_000);
 const demo = spawn("../tamada", ["demo", "--pooling", "--revive-after", "20s"], {
@@ -38,18 +34,6 @@ async function awaitOutput(pattern: RegExp): Promise<string> {
 
 const row = (page: Page, name: string) => page.getByRole("listitem", { name, exact: true });
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).last().click();
-const see = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor();
-
-async function look(page: Page, name: string) {
-  await page.screenshot({ path: `target/${name}.png`, fullPage: true });
-  await page.evaluate(axe.source);
-  const { violations } = await page.evaluate<axe.AxeResults>("axe.run()");
-  assert.deepEqual(
-    violations.map(({ id, nodes }) => `${name}: ${id} ${nodes[0]?.html}`),
-    [],
-  );
-  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
-}
 
 /** Saves the top of the page, wherever the window is scrolled to. */
 async function captureForManual(page: Page, name: string) {
@@ -182,6 +166,10 @@ try {
   await page.goto(address);
   await awaitHealthyCluster(page);
   await captureForManual(page, "dashboard");
+
+  await page.getByRole("link", { name: "Backups" }).click();
+  await see(page, "This cluster has no backup repository.");
+  await page.goBack();
 
   const leader = await switchOver(page);
   await see(page, `node3 read-write → ${leader};`);

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Uses the dashboard of a demo cluster in Chromium. The steps are in `dashboard/test/browser.ts`.
+/// `dashboard/test/backups.ts` checks the Backups view against a mock agent.
 /// To renew the screenshots of the manual, run:
 ///
 ///     ./tamada test --shipped DashboardTest -Dtamada.screenshots.write=true
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DashboardTest {
 
     private static final List<String> SCREENSHOTS =
-            List.of("dashboard.png", "dashboard-failover.png");
+            List.of("dashboard.png", "dashboard-failover.png", "dashboard-backups.png");
 
     @Test
     void anOperatorMonitorsAndControlsTheDemo() throws IOException {
@@ -38,7 +39,7 @@ class DashboardTest {
                         List.of("sh", "-c", "./build --verify && npm run --silent browse"));
         System.out.print(reported);
 
-        assertThat(reported).contains("the dashboard works");
+        assertThat(reported).contains("the Backups view works", "the dashboard works");
         SCREENSHOTS.forEach(name -> assertThat(captured.resolve(name)).isNotEmptyFile());
         if (Boolean.getBoolean("tamada.screenshots.write")) {
             Path images = Files.createDirectories(dashboard.resolveSibling("docs/images"));
