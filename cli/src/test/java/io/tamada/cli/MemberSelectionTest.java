@@ -86,11 +86,15 @@ class MemberSelectionTest {
     }
 
     private int tamada(String arguments) throws IOException {
+        return tamada(arguments, "host: '%s'".formatted(ETCD.address()));
+    }
+
+    private int tamada(String arguments, String etcdSettings) throws IOException {
         CHANGED.clear();
         Path config =
                 Files.writeString(
                         directory.resolve("ctl.yml"),
-                        "scope: main\netcd3: {host: '%s'}\n".formatted(ETCD.address()));
+                        "scope: main\netcd3: {%s}\n".formatted(etcdSettings));
         PrintWriter writer = new PrintWriter(output, true);
         return CommandLines.all()
                 .setOut(writer)
@@ -166,6 +170,38 @@ class MemberSelectionTest {
             throws IOException {
         assertThat(tamada(line)).as(output.toString()).isEqualTo(code);
         assertThat(output.toString()).contains(message);
+    }
+
+    @Test
+    void aClusterThatHasMembersIsListedWithoutAHint() throws IOException {
+        assertThat(tamada("list db3")).isZero();
+        assertThat(output.toString()).contains("other").doesNotContain("is a member of");
+    }
+
+    @Test
+    void aUserWhoMayNotReadTheConfiguredClusterCanStillNameAnotherOne() throws IOException {
+        try (EtcdServer etcd = EtcdServer.started()) {
+            etcd.ctl("put", "/service/main/members/db2", "{}");
+            etcd.ctl("put", "/service/shop/members/shop1", "{}");
+            etcd.ctl("user", "add", "root:root");
+            etcd.ctl("user", "grant-role", "root", "root");
+            etcd.ctl("user", "add", "guest:guest");
+            etcd.ctl("role", "add", "guest");
+            etcd.ctl("role", "grant-permission", "guest", "read", "--prefix", "/service/shop/");
+            etcd.ctl("role", "grant-permission", "guest", "read", "--prefix", "/service/db2/");
+            etcd.ctl("user", "grant-role", "guest", "guest");
+            etcd.ctl("auth", "enable");
+            String access =
+                    "host: '%s', username: guest, password: guest".formatted(etcd.address());
+
+            assertThat(tamada("list shop", access)).as(output.toString()).isZero();
+            assertThat(tamada("list db2", access)).as(output.toString()).isZero();
+            assertThat(tamada("restart db2 --force", access)).isEqualTo(1);
+            assertThat(output.toString())
+                    .contains("shop1", "db2 cluster doesn't have any members")
+                    .doesNotContain("is a member of", "unreachable");
+            assertThat(tamada("list main", access)).isNotZero();
+        }
     }
 
     @Test

@@ -84,18 +84,14 @@ public abstract class ControlCommand extends DcsCommand {
 
     /// Returns a hint if the supposed cluster name is the name of a member of the configured
     /// cluster, and otherwise an empty string.
-    private String memberHint(DcsSettings settings, String name)
-            throws DcsOptions.CommandException {
+    private String memberHint(DcsSettings settings, String name) {
         String option = memberOptionName();
-        String configured = settings.scope();
-        if (option == null
-                || configured == null
-                || configured.equals(name)
-                || readCluster(settings, configured).member(name) == null) {
+        String hint = option == null ? null : MemberNameHint.find(settings, name);
+        if (hint == null) {
             return "";
         }
-        return "\nThe first argument is the name of a cluster, but %s is a member of cluster %s. To select that member, use %s %s"
-                .formatted(name, configured, option, name);
+        return "\nThe first argument is the name of a cluster, but %s. To select that member, use %s %s"
+                .formatted(hint, option, name);
     }
 
     protected void showTopology(ClusterContext place) throws DcsOptions.CommandException {

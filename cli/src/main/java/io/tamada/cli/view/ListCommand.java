@@ -5,10 +5,10 @@ import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.FormatOption;
 import io.tamada.command.LeaderChangeReader;
+import io.tamada.command.MemberNameHint;
 import io.tamada.command.MemberRows;
 import io.tamada.command.WatchOptions;
 import io.tamada.config.DcsSettings;
-import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.LeaderChange;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.observability.command.ClusterEvents;
@@ -67,7 +67,7 @@ public final class ListCommand extends DcsCommand {
     public void run(DcsOptions store) throws DcsOptions.CommandException {
         DcsSettings settings = store.settings();
         List<String> wanted = scopes.isEmpty() ? List.of(DcsOptions.scope(null, settings)) : scopes;
-        warnAboutMemberNames(settings);
+        boolean isFirstRound = true;
         do {
             StringBuilder text = new StringBuilder(watch.clear());
             if (timestamp) {
@@ -75,6 +75,9 @@ public final class ListCommand extends DcsCommand {
                 text.append('\n');
             }
             for (DcsOptions.Cluster cluster : DcsOptions.read(settings, wanted)) {
+                if (isFirstRound && cluster.view().members().isEmpty()) {
+                    warnAboutMemberName(settings, cluster.scope());
+                }
                 text.append(new MemberRows(cluster).write(output.format(), extended));
                 if (output.format().isForPeople()) {
                     LeaderChange change =
@@ -86,22 +89,17 @@ public final class ListCommand extends DcsCommand {
                 }
             }
             print(text.toString());
+            isFirstRound = false;
         } while (watch.again());
     }
 
     /// A member's name in place of a cluster's would only show an empty, uninitialized cluster.
-    private void warnAboutMemberNames(DcsSettings settings) throws DcsOptions.CommandException {
-        String configured = settings.scope();
-        if (configured == null || scopes.stream().allMatch(configured::equals)) {
-            return;
-        }
-        ClusterView view = DcsOptions.read(settings, configured).view();
-        for (String name : scopes) {
-            if (!name.equals(configured) && view.member(name) != null) {
-                warn(
-                        "the argument is the name of a cluster, but %s is a member of cluster %s; to list that cluster, run: tamada list"
-                                .formatted(name, configured));
-            }
+    private void warnAboutMemberName(DcsSettings settings, String name) {
+        String hint = MemberNameHint.find(settings, name);
+        if (hint != null) {
+            warn(
+                    "the argument is the name of a cluster, but %s; to list that cluster, run: tamada list"
+                            .formatted(hint));
         }
     }
 
