@@ -42,6 +42,7 @@ public final class AgentMonitoring {
     private final BackgroundPoll<LeaseState> leasePoll;
     private final BackgroundPoll<EtcdHealth> etcdPoll;
     private final PredecessorTracker predecessors = new PredecessorTracker();
+    private final StreamingTracker streaming = new StreamingTracker();
     private final Trend trend = new Trend();
 
     public AgentMonitoring(
@@ -70,10 +71,9 @@ public final class AgentMonitoring {
     public void observed(Snapshot snapshot) {
         trend.observed(snapshot);
         if (snapshot.view() != null) {
-            predecessors.observed(
-                    snapshot.view(),
-                    LeaderChange.Evidence.none(System.currentTimeMillis()),
-                    snapshot.at());
+            LeaderChange.Evidence evidence = LeaderChange.Evidence.none(System.currentTimeMillis());
+            predecessors.observed(snapshot.view(), evidence, snapshot.at());
+            streaming.observed(snapshot.view(), evidence, snapshot.at());
         }
     }
 
@@ -92,8 +92,8 @@ public final class AgentMonitoring {
                         answers,
                         evidence(view, answers, now),
                         etcdPoll.latest(this::etcdHealth),
-                        predecessors.primaryIsNew(now),
-                        predecessors.streamingHadStopped(responses.requestedAt()));
+                        streaming.primaryIsNew(now),
+                        streaming.streamingHadStopped(responses.requestedAt()));
         List<MemberOverview> members =
                 assessment.members(cluster.path("members"), log.told().members().keySet());
         Map<String, String> nodeNames = new HashMap<>();

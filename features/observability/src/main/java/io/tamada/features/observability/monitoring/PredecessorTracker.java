@@ -22,26 +22,11 @@ final class PredecessorTracker {
     private boolean steppingDown;
     private @Nullable Election election;
     private boolean changeCompleted;
-    private @Nullable Monotonic streamingStoppedAt;
-    private boolean primaryMissing;
-    private @Nullable Monotonic primaryReturnedAt;
 
     /// Called for every view that the HA loop reads.
     synchronized void observed(ClusterView view, LeaderChange.Evidence evidence, Monotonic at) {
-        if (!MemberHealth.leaderServes(view)) {
-            primaryMissing = true;
-        } else if (primaryMissing) {
-            primaryMissing = false;
-            primaryReturnedAt = at;
-        }
         LeaderKey key = view.leader();
-        LeaderChangeDetector detector = new LeaderChangeDetector(view, evidence);
-        if (!detector.noStandbyStreams()) {
-            streamingStoppedAt = null;
-        } else if (streamingStoppedAt == null) {
-            streamingStoppedAt = at;
-        }
-        LeaderChange change = detector.detect();
+        LeaderChange change = new LeaderChangeDetector(view, evidence).detect();
         boolean switchover =
                 change != null && change.kind() == LeaderChange.LeaderChangeKind.SWITCHOVER;
         if (key == null) {
@@ -72,21 +57,9 @@ final class PredecessorTracker {
                         .allMatch(member -> MemberHealth.problem(view, member) == null);
     }
 
-    /// Whether the standbys had already stopped streaming at the given time. Only a response to a
-    /// request that was sent afterwards shows that the leader's failure is not the cause.
-    synchronized boolean streamingHadStopped(Monotonic at) {
-        return streamingStoppedAt != null && at.isAtOrAfter(streamingStoppedAt);
-    }
-
     /// The holder of this key has reported that its agent is shutting down.
     synchronized void observedShutdown(LeaderKey key) {
         steppingDown |= lastKey != null && lastKey.createRevision() == key.createRevision();
-    }
-
-    /// Whether standbys may still be reconnecting, for example after a restart of the primary.
-    synchronized boolean primaryIsNew(Monotonic now) {
-        return primaryReturnedAt != null
-                && now.isBefore(primaryReturnedAt.plus(LeaderChangeDetector.RECONNECT_TIMEOUT));
     }
 
     /// The new leader's event, once it is recorded, is authoritative for the kind of change.

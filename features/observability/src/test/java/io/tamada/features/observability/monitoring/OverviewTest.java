@@ -34,6 +34,7 @@ class OverviewTest {
 
     private final ClusterScene scene = new ClusterScene();
     private final PredecessorTracker tracker = new PredecessorTracker();
+    private final StreamingTracker streaming = new StreamingTracker();
     private final Map<String, WebResult> live =
             new HashMap<>(Map.of("a", ANSWERS, "b", ANSWERS, "c", ANSWERS));
     private Duration responseAge = Duration.ZERO;
@@ -42,6 +43,7 @@ class OverviewTest {
 
     private JsonNode overview() {
         tracker.observed(scene.view, Evidence.none(0), scene.now());
+        streaming.observed(scene.view, Evidence.none(0), scene.now());
         Evidence evidence =
                 Overview.withAnswers(Evidence.none(0), scene.view, live)
                         .withLease(lease)
@@ -54,8 +56,8 @@ class OverviewTest {
                         live,
                         evidence,
                         etcd,
-                        tracker.primaryIsNew(scene.now()),
-                        tracker.streamingHadStopped(scene.now().minus(responseAge)));
+                        streaming.primaryIsNew(scene.now()),
+                        streaming.streamingHadStopped(scene.now().minus(responseAge)));
         var members = overview.members(rows, Set.of());
         var etcdHealth = overview.etcdHealth(Map.of("0f", "c"));
         ObjectNode json = ApiJson.MAPPER.valueToTree(overview.clusterHealth(members, etcdHealth));
