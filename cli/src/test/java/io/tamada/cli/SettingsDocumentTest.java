@@ -152,6 +152,7 @@ class SettingsDocumentTest {
             case SettingType.TextType _, SettingType.NameType _ -> "text";
             case SettingType.CheckedTextType text -> text.label();
             case SettingType.TextListType _ -> "list of strings";
+            case SettingType.CheckedNamesType names -> names.label();
             case SettingType.DurationType(boolean zero) -> zero ? "duration" : "duration above 0";
             case SettingType.SizeType _ -> "size";
             case SettingType.IntegerType(int minimum, int maximum) ->

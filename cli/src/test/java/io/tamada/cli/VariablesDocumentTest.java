@@ -277,7 +277,9 @@ class VariablesDocumentTest {
     private static String format(SettingType<?> type) {
         ValueShape shape =
                 type instanceof SettingType.CustomType<?> custom ? custom.shape() : ValueShape.TEXT;
-        if (shape == ValueShape.LIST || type instanceof SettingType.TextListType) {
+        if (shape == ValueShape.LIST
+                || type instanceof SettingType.TextListType
+                || type instanceof SettingType.CheckedNamesType) {
             return "list";
         }
         return shape == ValueShape.MAPPING ? "mapping" : "";

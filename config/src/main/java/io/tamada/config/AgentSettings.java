@@ -43,7 +43,6 @@ public record AgentSettings(
                 .bootstrap(bootstrap)
                 .postgresql(postgresql.reloadedInto(running.postgresql))
                 .tags(tags)
-                .tamada(running.tamada.withWebhooks(tamada.webhooks()))
                 .log(log)
                 .values(values.reloadedInto(running.values))
                 .build();

@@ -1,22 +1,15 @@
 package io.tamada.config;
 
-import org.jspecify.annotations.Nullable;
-
-/// The section `tamada.pooler` of a node's file. The dynamic configuration enables pooling. These
-/// settings are built in, not declared by the pooler feature, because the HA loop publishes the
-/// port in the member key.
+/// The built-in part of the section `tamada.pooler` of a node's file. The pooler feature does not
+/// declare the port, because the HA loop publishes it in the member key.
 ///
 /// @param port the read-write port; the read-only pooler uses the next one.
-/// @param program null to use the installed executable.
-public record NodePoolerSettings(int port, @Nullable String program) {
+public record NodePoolerSettings(int port) {
 
     public static final int DEFAULT_PORT = 6432;
 
     static NodePoolerSettings read(Section section) {
-        NodePoolerSettings read =
-                new NodePoolerSettings(
-                        section.get(TamadaSchema.POOLER_PORT),
-                        section.find(TamadaSchema.POOLER_PROGRAM));
+        NodePoolerSettings read = new NodePoolerSettings(section.get(TamadaSchema.POOLER_PORT));
         section.warnAboutTheRest();
         return read;
     }

@@ -3,16 +3,20 @@ package io.tamada.config;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingScope;
+import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
 import io.tamada.platform.settings.SettingsSchema;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The values that a node's file and environment give to the settings of features.
 ///
-/// @param byKey contains only the settings that are configured.
+/// @param byKey contains only the settings that are configured. A section whose entries the user
+///     names is a single value, which [#entries] returns.
 public record NodeValues(Map<String, Object> byKey) implements SettingValues {
 
     private static final SettingsSchema FEATURES = SettingsSchema.ofFeatures(SettingScope.NODE);
@@ -31,7 +35,10 @@ public record NodeValues(Map<String, Object> byKey) implements SettingValues {
     private static void read(Section section, String key, Map<String, Object> values) {
         for (String name : FEATURES.namesIn(key)) {
             SettingDefinition<?> setting = FEATURES.setting(key + "." + name);
-            if (setting == null) {
+            if (hasNamedEntries(key + "." + name)) {
+                values.compute(
+                        key + "." + name, (path, _) -> readEntries(section.section(name), path));
+            } else if (setting == null) {
                 Section inner = section.section(name);
                 read(inner, key + "." + name, values);
                 inner.warnAboutTheRest();
@@ -39,6 +46,47 @@ public record NodeValues(Map<String, Object> byKey) implements SettingValues {
                 values.compute(setting.key(), (_, _) -> section.find(setting));
             }
         }
+    }
+
+    private static boolean hasNamedEntries(String section) {
+        return !FEATURES.namesIn(section + "." + SettingsSchema.ANY_NAME).isEmpty();
+    }
+
+    /// Returns null if the section has no entries.
+    private static @Nullable Map<String, NodeValues> readEntries(Section section, String key) {
+        Map<String, NodeValues> entries = new LinkedHashMap<>();
+        for (String name : section.names()) {
+            entries.put(name, readEntry(section.section(name), key));
+        }
+        return entries.isEmpty() ? null : Collections.unmodifiableMap(entries);
+    }
+
+    /// The result includes the defaults, so that an explicit default is not a change.
+    private static NodeValues readEntry(Section entry, String key) {
+        Map<String, Object> values = new HashMap<>();
+        for (SettingDefinition<?> setting : FEATURES.settingsAt(key)) {
+            Object value = entry.find(setting);
+            if (value == null && setting.isRequired()) {
+                entry.missing(
+                        setting,
+                        setting.type() instanceof SettingType.CheckedTextType text
+                                ? text.expected()
+                                : "a value");
+            }
+            values.compute(setting.key(), (_, _) -> value == null ? setting.defaultValue() : value);
+        }
+        entry.warnAboutTheRest();
+        return new NodeValues(values);
+    }
+
+    /// Returns the entries of a section such as `tamada.webhooks`, by the names that the user has
+    /// chosen, in the order of the file.
+    @SuppressWarnings("unchecked") // readEntries has stored this value.
+    public Map<String, NodeValues> entries(String section) {
+        if (!hasNamedEntries(section)) {
+            throw new IllegalArgumentException("no feature declares named entries in " + section);
+        }
+        return (Map<String, NodeValues>) byKey.getOrDefault(section, Map.of());
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +40,12 @@ final class Section {
 
     /// The keys that were read. Some are not in the schema, because the user has chosen them.
     private final Set<String> known = new LinkedHashSet<>();
+
+    /// A section may have both built-in settings and settings of a feature. Its two readers share
+    /// one instance, so that each problem is reported once.
+    private final Map<String, Section> subsections = new HashMap<>();
+
+    private boolean unknownKeysAreReported;
 
     private Section(
             Problems problems,
@@ -102,6 +109,10 @@ final class Section {
 
     /// Returns the section under a key. It is empty if the key is absent.
     Section section(String name) {
+        return subsections.computeIfAbsent(name, this::readSection);
+    }
+
+    private Section readSection(String name) {
         YamlValue value = value(name);
         if (value != null && !(value instanceof YamlValue.Mapping)) {
             problems.error(value.origin(), key(name), value.kind(), "a mapping");
@@ -144,10 +155,22 @@ final class Section {
     @SuppressWarnings("unchecked") // Each case returns the Java type that its SettingType names.
     <T> @Nullable T find(String name, SettingDefinition<T> setting) {
         if (setting.isSecret()) {
-            return secret(setting) instanceof Secret(String text) ? (T) text : null;
+            return (T) checkedSecret(setting);
         }
         YamlValue value = value(name);
         return value == null ? null : (T) parse(name, setting.type(), value);
+    }
+
+    private @Nullable String checkedSecret(SettingDefinition<?> setting) {
+        if (!(secret(setting) instanceof Secret(String text))) {
+            return null;
+        }
+        if (setting.type() instanceof SettingType.CheckedTextType type
+                && !type.isValid().test(text)) {
+            Origin origin = Objects.requireNonNull(value(setting)).origin();
+            problems.error(origin, key(setting.name()), "an invalid value", type.expected());
+        }
+        return text;
     }
 
     private @Nullable Object parse(String name, SettingType<?> type, YamlValue value) {
@@ -158,7 +181,8 @@ final class Section {
             case SettingType.NameType() -> label(name);
             case SettingType.CheckedTextType text ->
                     checked(name, value, text.parse(written), text.expected());
-            case SettingType.TextListType() -> asTexts(name, value);
+            case SettingType.TextListType list -> asList(name, list, value);
+            case SettingType.CheckedNamesType names -> asNames(name, names, value);
             case SettingType.IntegerType integer ->
                     checked(
                             name,
@@ -356,6 +380,28 @@ final class Section {
                 : null;
     }
 
+    private List<String> asList(String name, SettingType.TextListType type, YamlValue value) {
+        List<String> texts = asTexts(name, value);
+        if (!texts.stream().allMatch(type.isValid())) {
+            wrongBelow(name, type.expected());
+        }
+        return texts;
+    }
+
+    private @Nullable Object asNames(
+            String name, SettingType.CheckedNamesType type, YamlValue value) {
+        List<String> texts =
+                value instanceof YamlValue.Scalar scalar
+                        ? List.of(scalar.text())
+                        : asTexts(name, value);
+        List<String> names = type.split(String.join(",", texts));
+        return checked(
+                name,
+                value,
+                names.stream().allMatch(type.isValid()) ? names : null,
+                type.expected());
+    }
+
     private List<String> asTexts(String name, YamlValue value) {
         List<String> texts = new ArrayList<>();
         if (value instanceof YamlValue.Listing list) {
@@ -467,6 +513,10 @@ final class Section {
 
     /// Warns about the keys that are neither in the schema nor have been read. Call this last.
     void warnAboutTheRest() {
+        if (unknownKeysAreReported) {
+            return;
+        }
+        unknownKeysAreReported = true;
         known.addAll(schema.namesIn(schemaKey));
         problems.knows(path, known);
         for (Map.Entry<String, YamlValue> entry : mapping.entries().entrySet()) {

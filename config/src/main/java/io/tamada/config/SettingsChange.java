@@ -100,7 +100,6 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
                     setting(TamadaSchema.GUARD, s -> s.tamada().guard()),
                     section("tamada.node", s -> s.tamada().node()),
                     section("tamada.pooler", s -> s.tamada().pooler()),
-                    section("tamada.webhooks", s -> s.tamada().webhooks()),
                     section("log", AgentSettings::log));
 
     public SettingsChange {
@@ -133,6 +132,11 @@ public record SettingsChange(List<String> changed, List<String> needRestart) {
     /// As with the built-in sections, the log names only the section if all its settings take
     /// effect at the same time.
     private static ComparedValue ofFeature(SettingDefinition<?> setting) {
+        int anyName = setting.key().indexOf("." + SettingsSchema.ANY_NAME);
+        if (anyName >= 0) {
+            String section = setting.key().substring(0, anyName);
+            return section(section, settings -> settings.values().entries(section));
+        }
         boolean isUniform =
                 NodeSchema.schema().settingsAt(setting.section()).stream()
                         .allMatch(other -> other.effect() == setting.effect());

@@ -151,7 +151,6 @@ public final class SettingsReader {
                 section.get(TamadaSchema.GUARD),
                 NodeReader.read(section, nodesEtcd),
                 nodesEtcd && !Files.exists(NodeDirectory.of(data).begin()),
-                Webhook.read(section.section("webhooks")),
                 NodePoolerSettings.read(section.section("pooler")));
     }
 }

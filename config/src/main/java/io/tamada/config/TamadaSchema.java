@@ -65,47 +65,6 @@ final class TamadaSchema {
                     .needsRestart()
                     .describedAs("Specifies the peer port of the managed etcd.");
 
-    static final SettingDefinition<List<String>> WEBHOOK_KINDS =
-            CATALOG.declare("tamada.webhooks.*.kinds", SettingType.TEXT_LIST)
-                    .withDefault(List.of())
-                    .describedAs(
-                            """
-                            Lists the kinds of events that are sent to this
-                            [webhook](../how-to/webhooks.md). If the list is empty, all events are
-                            sent.
-                            """);
-
-    static final SettingDefinition<Webhook.WebhookFormat> WEBHOOK_FORMAT =
-            CATALOG.declare(
-                            "tamada.webhooks.*.format",
-                            SettingType.choice(Webhook.WebhookFormat.class))
-                    .withDefault(Webhook.WebhookFormat.CLOUDEVENTS)
-                    .variable("TAMADA_WEBHOOK_FORMAT")
-                    .describedAs("Specifies the format of the request body.");
-
-    static final SettingDefinition<String> WEBHOOK_URL =
-            CATALOG.declare("tamada.webhooks.*.url", SettingType.TEXT)
-                    .required()
-                    .secret()
-                    .variable("TAMADA_WEBHOOK_URL")
-                    .describedAs(
-                            """
-                            Specifies the HTTP or HTTPS URL to which events are sent. It must not
-                            contain a user name or a password. The variables define a webhook named
-                            `default`.
-                            """);
-
-    static final SettingDefinition<String> WEBHOOK_SECRET =
-            CATALOG.declare("tamada.webhooks.*.secret", SettingType.TEXT)
-                    .secret()
-                    .variable("TAMADA_WEBHOOK_SECRET")
-                    .describedAs(
-                            """
-                            Specifies the key with which requests are signed according to Standard
-                            Webhooks. It consists of at least 24 bytes in Base64, with the optional
-                            prefix `whsec_`.
-                            """);
-
     static final SettingDefinition<Integer> POOLER_PORT =
             CATALOG.declare("tamada.pooler.port", SettingType.integer(1, 65_534))
                     .withDefault(NodePoolerSettings.DEFAULT_PORT)
@@ -115,15 +74,6 @@ final class TamadaSchema {
                             Specifies the port of this node's read-write
                             [pooler](../how-to/pooling.md). The read-only pooler listens on the next
                             port.
-                            """);
-
-    static final SettingDefinition<String> POOLER_PROGRAM =
-            CATALOG.declare("tamada.pooler.program", SettingType.NAME)
-                    .needsRestart()
-                    .describedAs(
-                            """
-                            Specifies the PgBouncer executable. By default, the agent searches
-                            `PATH` and then `/usr/sbin`.
                             """);
 
     private TamadaSchema() {}

@@ -14,12 +14,7 @@ public record TamadaSettings(
         FencingStatus.FencingMode guard,
         @Nullable Node node,
         boolean joins,
-        List<Webhook> webhooks,
         NodePoolerSettings pooler) {
-
-    TamadaSettings withWebhooks(List<Webhook> others) {
-        return new TamadaSettings(guard, node, joins, others, pooler);
-    }
 
     /// The section `tamada.node`. With it, the node manages its own certificates, and also runs
     /// etcd if the file configures none.

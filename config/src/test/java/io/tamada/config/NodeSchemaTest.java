@@ -29,8 +29,7 @@ class NodeSchemaTest {
              "etcd3": {"host": "127.0.0.1", "username": "u", "cert": "c"},
              "postgresql": {"listen": "127.0.0.1", "data_dir": "d", "own": {"command": "c"},
                             "authentication": {"replication": {"username": "r"}}},
-             "tamada": {"node": {"secret": "0123456789abcdef"},
-                        "webhooks": {"own": {"url": "http://127.0.0.1/a"}}}}
+             "tamada": {"node": {"secret": "0123456789abcdef"}}}
             """;
 
     private static final String TEXT = Base64.getEncoder().encodeToString(new byte[24]);
@@ -45,9 +44,7 @@ class NodeSchemaTest {
                     Map.entry("postgresql.callbacks", Map.of("on_start", "c")),
                     Map.entry("log.format", "%(message)s"),
                     Map.entry("log.mode", "0600"),
-                    Map.entry("log.file_size", 7),
-                    Map.entry("tamada.webhooks.*.url", "http://127.0.0.1/b"),
-                    Map.entry("tamada.webhooks.*.kinds", List.of("failover")));
+                    Map.entry("log.file_size", 7));
 
     /// These are overridden by other settings of the file, or accept only their default.
     private static final List<String> WITHOUT_EFFECT =
@@ -105,7 +102,7 @@ class NodeSchemaTest {
             case SettingType.BooleanType _ -> !Boolean.TRUE.equals(setting.defaultValue());
             case SettingType.TextType _, SettingType.NameType _, SettingType.CheckedTextType _ ->
                     TEXT;
-            case SettingType.TextListType _ -> List.of("other");
+            case SettingType.TextListType _, SettingType.CheckedNamesType _ -> List.of("other");
             case SettingType.IntegerType _, SettingType.DurationType _, SettingType.SizeType _ -> 7;
             case SettingType.ChoiceType<?> choice ->
                     choice.words().entrySet().stream()

@@ -116,8 +116,7 @@ public final class ClusterConfigCodec {
         return new ClusterPoolingSettings(
                 values.get(ClusterSettings.POOLING_ENABLED),
                 values.get(ClusterSettings.POOL_MODE),
-                values.get(ClusterSettings.PAUSE_BUDGET),
-                custom.parameterNames(ClusterSettings.POOL_IGNORED_PARAMETERS));
+                values.get(ClusterSettings.PAUSE_BUDGET));
     }
 
     private ClusterConfig.SyncSettings synchronous() {

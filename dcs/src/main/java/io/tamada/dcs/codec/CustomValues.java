@@ -122,30 +122,6 @@ final class CustomValues {
         return List.copyOf(names);
     }
 
-    /// Reads names of PostgreSQL parameters from a list, or from one text with commas.
-    List<String> parameterNames(SettingDefinition<?> setting) {
-        JsonNode node = values.node(setting);
-        if (node == null) {
-            return List.of();
-        }
-        List<String> names = new ArrayList<>();
-        for (JsonNode item : node.isArray() ? node : List.of(node)) {
-            for (String text : item.asText().split(",", -1)) {
-                String name = text.strip();
-                if (item.isTextual() && name.matches("[A-Za-z_][A-Za-z0-9_.]{0,62}")) {
-                    names.add(name);
-                } else if (!item.isTextual() || !name.isEmpty()) {
-                    values.report(
-                            setting.key(),
-                            item,
-                            "names of parameters, such as search_path",
-                            "the other names");
-                }
-            }
-        }
-        return List.copyOf(names);
-    }
-
     /// Reads parameters in the form that PostgreSQL expects: Boolean values become `on` and `off`,
     /// and numbers keep their digits. Names become lowercase, because PostgreSQL ignores case.
     SortedMap<String, String> parameters(SettingDefinition<?> setting) {

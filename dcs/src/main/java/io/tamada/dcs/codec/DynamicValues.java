@@ -42,7 +42,7 @@ final class DynamicValues implements SettingValues {
             return null;
         }
         SettingType<?> type = setting.type();
-        Object value = parse(type, node);
+        Object value = parse(setting, node);
         if (value == null) {
             report(setting.key(), node, expected(type), shownDefault(setting));
         }
@@ -80,8 +80,8 @@ final class DynamicValues implements SettingValues {
         warnings.wrong("config", key, DcsJson.text(Secrets.hidden(found)), expected, instead);
     }
 
-    private static @Nullable Object parse(SettingType<?> type, JsonNode node) {
-        return switch (type) {
+    private @Nullable Object parse(SettingDefinition<?> setting, JsonNode node) {
+        return switch (setting.type()) {
             case SettingType.BooleanType() -> DcsJson.booleanValue(node);
             case SettingType.TextType(), SettingType.NameType() ->
                     node.isContainerNode() ? null : node.asText();
@@ -89,7 +89,8 @@ final class DynamicValues implements SettingValues {
             case SettingType.CheckedTextType text ->
                     text.parse(
                             node.isBoolean() ? (node.asBoolean() ? "on" : "off") : node.asText());
-            case SettingType.TextListType() -> texts(node);
+            case SettingType.TextListType list -> texts(list, node);
+            case SettingType.CheckedNamesType names -> validNames(setting.key(), names, node);
             case SettingType.IntegerType integer -> integer.inRange(DcsJson.longValue(node));
             case SettingType.DurationType duration -> duration.parse(node.asText());
             case SettingType.SizeType size -> size.parse(node.asText());
@@ -99,7 +100,7 @@ final class DynamicValues implements SettingValues {
         };
     }
 
-    private static @Nullable List<String> texts(JsonNode node) {
+    private static @Nullable List<String> texts(SettingType.TextListType type, JsonNode node) {
         List<String> texts = new ArrayList<>();
         for (JsonNode item : node) {
             if (!item.isTextual() && !item.isNumber()) {
@@ -107,7 +108,27 @@ final class DynamicValues implements SettingValues {
             }
             texts.add(item.asText());
         }
-        return node.isArray() ? List.copyOf(texts) : null;
+        return node.isArray() && texts.stream().allMatch(type.isValid())
+                ? List.copyOf(texts)
+                : null;
+    }
+
+    private List<String> validNames(String key, SettingType.CheckedNamesType type, JsonNode node) {
+        List<String> names = new ArrayList<>();
+        for (JsonNode item : node.isArray() ? node : List.of(node)) {
+            if (!item.isTextual()) {
+                report(key, item, type.expected(), "the other names");
+                continue;
+            }
+            for (String name : type.split(item.asText())) {
+                if (type.isValid().test(name)) {
+                    names.add(name);
+                } else {
+                    report(key, item, type.expected(), "the other names");
+                }
+            }
+        }
+        return List.copyOf(names);
     }
 
     private static String expected(SettingType<?> type) {
@@ -115,7 +136,8 @@ final class DynamicValues implements SettingValues {
             case SettingType.BooleanType() -> "true or false";
             case SettingType.TextType(), SettingType.NameType() -> "a string";
             case SettingType.CheckedTextType text -> text.expected();
-            case SettingType.TextListType() -> "a list of strings";
+            case SettingType.TextListType list -> list.expected();
+            case SettingType.CheckedNamesType names -> names.expected();
             case SettingType.IntegerType(int minimum, int maximum) -> range(minimum, maximum);
             case SettingType.DurationType(boolean allowsZero) ->
                     allowsZero ? "a number of seconds" : "a number of seconds above zero";

@@ -646,16 +646,6 @@ public final class ClusterSettings {
                             transaction or a statement.
                             """);
 
-    public static final SettingDefinition<Void> POOL_IGNORED_PARAMETERS =
-            CATALOG.declare(
-                            "tamada.pooling.ignore_startup_parameters",
-                            SettingType.custom("list of names", ValueShape.LIST))
-                    .describedAs(
-                            """
-                            Lists additional [startup parameters](../how-to/pooling.md) that the
-                            poolers ignore instead of refusing the client.
-                            """);
-
     public static final SettingDefinition<Duration> PAUSE_BUDGET =
             CATALOG.declare("tamada.pooling.pause_budget", SettingType.DURATION)
                     .withDefault(DEFAULTS.pooling().pauseBudget())

@@ -41,9 +41,10 @@ public final class SettingBuilder<T> {
         return this;
     }
 
-    /// Shows the setting as required on the reference page. Its reader must check that it is set.
+    /// Shows the setting as required on the reference page. Its reader must check that it is set,
+    /// except for a feature's setting below a name that the user chooses.
     public SettingBuilder<T> required() {
-        return withDerivedDefault("required");
+        return withDerivedDefault(SettingDefinition.REQUIRED);
     }
 
     public SettingBuilder<T> takesEffect(SettingEffect when) {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// `ClusterConfigCodec.values(config)` returns those of cluster settings.
 ///
 /// @param <T> the Java type of the value.
-/// @param key the path from the top of the document, with dots. In the key of a built-in
-///     setting, `*` stands for a name that the user chooses.
+/// @param key the path from the top of the document, with dots. `*` stands for a name that the
+///     user chooses. A feature may use it only for node settings, directly before the last part of
+///     the key, and reads such settings with `NodeValues.entries`. They take effect on reload.
 /// @param defaultValue the value if the setting is absent or invalid; null if there is none.
 /// @param defaultText what the reference page shows if the default is not a fixed value.
 /// @param variables the environment variables that override the file.
@@ -36,6 +37,8 @@ public record SettingDefinition<T>(
         boolean isSecret,
         String description) {
 
+    static final String REQUIRED = "required";
+
     public SettingDefinition {
         variables = List.copyOf(variables);
         if (scope == SettingScope.CLUSTER && isSecret) {
@@ -44,8 +47,11 @@ public record SettingDefinition<T>(
                             + " is secret, so it must be a node setting: every member, including"
                             + " one that runs Patroni, serves the dynamic configuration to anyone");
         }
-        if (isSecret && !(type instanceof SettingType.TextType)) {
-            throw new IllegalArgumentException(key + " is secret, so its type must be TEXT");
+        if (isSecret
+                && !(type instanceof SettingType.TextType
+                        || type instanceof SettingType.CheckedTextType)) {
+            throw new IllegalArgumentException(
+                    key + " is secret, so its type must be TEXT or checkedText");
         }
         if (scope == SettingScope.CLUSTER && !variables.isEmpty()) {
             throw new IllegalArgumentException(
@@ -61,6 +67,10 @@ public record SettingDefinition<T>(
     /// Begins the declaration of a setting in the dynamic configuration.
     public static <T> SettingBuilder<T> cluster(String key, SettingType<T> type) {
         return new SettingBuilder<>(SettingScope.CLUSTER, key, type, _ -> {});
+    }
+
+    public boolean isRequired() {
+        return REQUIRED.equals(defaultText);
     }
 
     /// Returns the last part of the key.

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The values that a setting accepts. The readers of YAML and of JSON each have one case for every
@@ -26,7 +27,7 @@ public sealed interface SettingType<T> {
     /// A name or a path. In a node's file, white space at either end is an error.
     SettingType<String> NAME = new NameType();
 
-    SettingType<List<String>> TEXT_LIST = new TextListType();
+    SettingType<List<String>> TEXT_LIST = checkedList("a list of strings", _ -> true);
 
     /// A number of seconds, or a length of time with units, such as `1h30m`.
     SettingType<Duration> DURATION = new DurationType(true);
@@ -85,6 +86,23 @@ public sealed interface SettingType<T> {
         return new CheckedTextType(label, expected, isValid);
     }
 
+    /// A list that is valid only if the declaring feature accepts each of its items.
+    ///
+    /// @param expected completes the message "found X, expected ...".
+    static SettingType<List<String>> checkedList(String expected, Predicate<String> isValid) {
+        return new TextListType(expected, isValid);
+    }
+
+    /// Names that are written as a list, or as one text with commas. In the dynamic configuration,
+    /// an invalid name is reported and the other names take effect.
+    ///
+    /// @param label the name of the type on the reference page.
+    /// @param expected completes the message "found X, expected ...".
+    static SettingType<List<String>> checkedNames(
+            String label, String expected, Predicate<String> isValid) {
+        return new CheckedNamesType(label, expected, isValid);
+    }
+
     /// Returns a [CustomType] for a setting that has no default value.
     static SettingType<Void> custom(String label, ValueShape shape) {
         return new CustomType<>(label, shape);
@@ -109,9 +127,22 @@ public sealed interface SettingType<T> {
         }
     }
 
+    record CheckedNamesType(String label, String expected, Predicate<String> isValid)
+            implements SettingType<List<String>> {
+
+        /// Returns the names in a text with commas, whether they are valid or not.
+        public List<String> split(String text) {
+            return Stream.of(text.split(",", -1))
+                    .map(String::strip)
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+        }
+    }
+
     record NameType() implements SettingType<String> {}
 
-    record TextListType() implements SettingType<List<String>> {}
+    record TextListType(String expected, Predicate<String> isValid)
+            implements SettingType<List<String>> {}
 
     record DurationType(boolean allowsZero) implements SettingType<Duration> {
 

@@ -6,6 +6,8 @@ import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.observability.command.EventsCommand;
 import io.tamada.features.observability.command.WatchCommand;
 import io.tamada.features.observability.command.WhyCommand;
+import io.tamada.features.observability.events.WebhookSettings;
+import io.tamada.platform.settings.SettingDefinition;
 import java.util.List;
 
 /// Declares the observability feature.
@@ -19,6 +21,11 @@ public final class ObservabilityProvider implements FeatureProvider {
     @Override
     public Feature create(FeatureContext context) {
         return new Observability(context);
+    }
+
+    @Override
+    public List<SettingDefinition<?>> settings() {
+        return WebhookSettings.ALL;
     }
 
     @Override

@@ -55,7 +55,7 @@ record PoolerConfig(
         // the server does not report, a tracked default_transaction_read_only stays on after it was
         // reset on the server, and a tracked search_path is unsafe with auth_user (CVE-2025-12819).
         List<String> ignored = new ArrayList<>(List.of("extra_float_digits", "options"));
-        ignored.addAll(settings.builtIn().ignoredParameters());
+        ignored.addAll(settings.ignoredParameters());
         all.put("ignore_startup_parameters", String.join(",", ignored));
         all.put("server_reset_query", route.resetQuery(sessionMode));
         all.put("server_reset_query_always", route.protectsPrimary() ? 1 : 0);

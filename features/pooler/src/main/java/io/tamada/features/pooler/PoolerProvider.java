@@ -26,7 +26,11 @@ public final class PoolerProvider implements FeatureProvider {
     @Override
     public List<SettingDefinition<?>> settings() {
         return List.of(
-                PoolerSettings.POOL_SIZE, PoolerSettings.MAX_CLIENTS, PoolerSettings.RESERVE);
+                PoolerSettings.POOL_SIZE,
+                PoolerSettings.MAX_CLIENTS,
+                PoolerSettings.RESERVE,
+                PoolerSettings.IGNORED_PARAMETERS,
+                PoolerSetup.PROGRAM);
     }
 
     @Override

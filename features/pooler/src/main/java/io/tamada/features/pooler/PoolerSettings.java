@@ -6,11 +6,21 @@ import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.settings.SettingValues;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// The section `tamada.pooling` of the dynamic configuration. The sizes apply to one PgBouncer.
 ///
 /// @param builtIn the settings of the section that this feature does not declare itself.
-record PoolerSettings(ClusterPoolingSettings builtIn, int poolSize, int maxClients, int reserve) {
+/// @param ignoredParameters startup parameters that the poolers ignore instead of refusing the
+///     client, in addition to those that they always ignore.
+record PoolerSettings(
+        ClusterPoolingSettings builtIn,
+        int poolSize,
+        int maxClients,
+        int reserve,
+        List<String> ignoredParameters) {
 
     static final SettingDefinition<Integer> POOL_SIZE =
             SettingDefinition.cluster(
@@ -37,13 +47,30 @@ record PoolerSettings(ClusterPoolingSettings builtIn, int poolSize, int maxClien
                             that have waited for one second.
                             """);
 
+    /// The names are written to PgBouncer's configuration file without quotes.
+    private static final Pattern PARAMETER_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_.]{0,62}");
+
+    static final SettingDefinition<List<String>> IGNORED_PARAMETERS =
+            SettingDefinition.cluster(
+                            "tamada.pooling.ignore_startup_parameters",
+                            SettingType.checkedNames(
+                                    "list of names",
+                                    "names of parameters, such as search_path",
+                                    PARAMETER_NAME.asMatchPredicate()))
+                    .describedAs(
+                            """
+                            Lists additional [startup parameters](../how-to/pooling.md) that the
+                            poolers ignore instead of refusing the client.
+                            """);
+
     static PoolerSettings of(ClusterConfig config) {
         SettingValues values = ClusterConfigCodec.values(config);
         return new PoolerSettings(
                 config.pooling(),
                 values.get(POOL_SIZE),
                 values.get(MAX_CLIENTS),
-                values.get(RESERVE));
+                values.get(RESERVE),
+                Objects.requireNonNullElse(values.find(IGNORED_PARAMETERS), List.of()));
     }
 
     boolean enabled() {

@@ -5,6 +5,8 @@ import io.tamada.config.Secret;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.settings.SettingDefinition;
+import io.tamada.platform.settings.SettingType;
 import io.tamada.platform.tls.FileBackedValue;
 import io.tamada.postgres.pooler.HbaReader;
 import io.tamada.postgres.pooler.PooledServer;
@@ -27,6 +29,15 @@ import org.slf4j.LoggerFactory;
 /// the local server on its own thread, so that the poolers keep working while that server is hung
 /// or down.
 final class PoolerSetup {
+
+    static final SettingDefinition<String> PROGRAM =
+            SettingDefinition.node("tamada.pooler.program", SettingType.NAME)
+                    .needsRestart()
+                    .describedAs(
+                            """
+                            Specifies the PgBouncer executable. By default, the agent searches
+                            `PATH` and then `/usr/sbin`.
+                            """);
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerSetup.class);
     static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
@@ -100,7 +111,7 @@ final class PoolerSetup {
     /// Returns why no pooler could run on this node, or null.
     @Nullable String missingRequirement() {
         try {
-            var _ = PgBouncerRelease.find(settings.get().tamada().pooler().program());
+            var _ = PgBouncerRelease.find(settings.get().values().find(PROGRAM));
             var _ = login();
             return null;
         } catch (IOException missing) {
@@ -117,7 +128,7 @@ final class PoolerSetup {
         }
         try {
             if (release == null) {
-                release = PgBouncerRelease.find(settings.get().tamada().pooler().program());
+                release = PgBouncerRelease.find(settings.get().values().find(PROGRAM));
             }
             PooledServer.ServerAccess read =
                     snapshot.postgres().status() == null ? null : server.access();

@@ -63,9 +63,13 @@ final class Fixtures {
     }
 
     static PoolerConfig config(PgBouncerRelease release, ClusterPoolingSettings settings) {
+        return config(release, withDefaultSizes(settings));
+    }
+
+    static PoolerConfig config(PgBouncerRelease release, PoolerSettings settings) {
         return new PoolerConfig(
                 release,
-                withDefaultSizes(settings),
+                settings,
                 List.of("127.0.0.1"),
                 InstanceSettings.DatabaseRole.of(PoolerRole.NAME, "secret"),
                 new PooledServer.ServerAccess(accepting("all"), "postgres", null, SLOTS),

@@ -77,7 +77,7 @@ class PoolerConfigTest {
         PoolerConfig config =
                 config(
                         config(124).release(),
-                        Fixtures.SETTINGS.withIgnoredParameters(List.of("search_path")));
+                        new PoolerSettings(Fixtures.SETTINGS, 20, 100, 5, List.of("search_path")));
         assertThat(ini(config, route(true, true)))
                 .contains("ignore_startup_parameters = extra_float_digits,options,search_path\n");
     }

@@ -13,11 +13,18 @@ class PoolerSettingsTest {
 
     private final List<String> warnings = new ArrayList<>();
 
-    private List<Integer> sizes(String section) {
+    private PoolerSettings read(String section) {
         Bytes json = Bytes.utf8("{\"tamada\": {\"pooling\": {" + section + "}}}");
-        PoolerSettings settings =
-                PoolerSettings.of(
-                        Objects.requireNonNull(ClusterConfigCodec.decode(json, warnings::add)));
+        return PoolerSettings.of(
+                Objects.requireNonNull(ClusterConfigCodec.decode(json, warnings::add)));
+    }
+
+    private List<String> ignored(String value) {
+        return read("\"ignore_startup_parameters\": " + value).ignoredParameters();
+    }
+
+    private List<Integer> sizes(String section) {
+        PoolerSettings settings = read(section);
         return List.of(settings.poolSize(), settings.maxClients(), settings.reserve());
     }
 
@@ -37,5 +44,21 @@ class PoolerSettingsTest {
     void anInvalidSizeIsReportedOnceAndReplacedByItsDefault() {
         assertThat(sizes("\"default_pool_size\": 0")).containsExactly(20, 100, 5);
         assertThat(warnings).singleElement().asString().contains("default_pool_size");
+    }
+
+    @Test
+    void ignoredParametersAreAListOrATextWithCommas() {
+        assertThat(ignored("\"search_path, geqo\"")).containsExactly("search_path", "geqo");
+        assertThat(ignored("[\"search_path\", \"geqo\"]")).containsExactly("search_path", "geqo");
+        assertThat(ignored("\"\"")).isEmpty();
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void onlyNamesReachPgBouncersFile() {
+        assertThat(ignored("[\"geqo\", \"a\\nauth_type = any\", 7]")).containsExactly("geqo");
+        assertThat(warnings)
+                .hasSize(2)
+                .allMatch(text -> text.contains("ignore_startup_parameters"));
     }
 }

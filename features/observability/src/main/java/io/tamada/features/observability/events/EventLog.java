@@ -1,7 +1,6 @@
 package io.tamada.features.observability.events;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
-import io.tamada.config.Webhook;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.platform.runtime.IsoTimestamp;

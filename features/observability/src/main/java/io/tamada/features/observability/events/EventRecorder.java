@@ -2,7 +2,6 @@ package io.tamada.features.observability.events;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.Webhook;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.loop.Snapshot;
@@ -162,7 +161,7 @@ public final class EventRecorder {
             ObservedCycle now) {
         boolean publishes = isPublisher(now.snapshot().view(), settings.get().name());
         boolean delivers = publishes || announcer.replacesLeader();
-        List<Webhook> hooks = delivers ? settings.get().tamada().webhooks() : List.of();
+        List<Webhook> hooks = delivers ? WebhookSettings.of(settings.get()) : List.of();
         deliveries.offer(hooks, log());
         EventLog next = deliveries.recordProgress(log().knowing(hooks));
         next = announcer.apply(next, now.snapshot(), Instant.now());

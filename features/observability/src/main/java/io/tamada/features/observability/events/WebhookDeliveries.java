@@ -1,6 +1,5 @@
 package io.tamada.features.observability.events;
 
-import io.tamada.config.Webhook;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.events;
 
-import io.tamada.config.Webhook;
 import io.tamada.features.observability.events.DroppedEvents.DropReason;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,7 +1,6 @@
 package io.tamada.features.observability.events;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tamada.config.Webhook;
 import io.tamada.platform.http.WebClient;
 import io.tamada.platform.http.WebRequest;
 import io.tamada.platform.http.WebResponse;

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.events;
 
-import io.tamada.config.Webhook;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;

@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.tamada.config.AgentSettings;
-import io.tamada.config.Webhook;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.cluster.MemberHealth;
@@ -16,6 +15,8 @@ import io.tamada.core.loop.Snapshot;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.features.observability.events.DroppedEvents;
 import io.tamada.features.observability.events.EventRecorder;
+import io.tamada.features.observability.events.Webhook;
+import io.tamada.features.observability.events.WebhookSettings;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -180,7 +181,7 @@ public final class Meters {
                         .register(registry);
             }
         }
-        settings.get().tamada().webhooks().forEach(this::registerWebhookCounters);
+        WebhookSettings.of(settings.get()).forEach(this::registerWebhookCounters);
     }
 
     /// Called at each scrape, because a reload can add a webhook.

@@ -3,7 +3,6 @@ package io.tamada.features.observability.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.config.Secret;
-import io.tamada.config.Webhook;
 import io.tamada.core.cluster.EventKind;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.config.SettingsReader;
 import io.tamada.config.SettingsResult;
-import io.tamada.config.Webhook;
 import io.tamada.core.cluster.EventKind;
 import java.net.InetAddress;
 import java.util.Map;
