@@ -41,7 +41,7 @@
   <properties>
     <!-- The version of Tamada, here and nowhere else: ./tamada release sets it. -->
     <revision>0.1.0</revision>
-    <!-- Whether two test classes run at a time. Not where tests bring up whole clusters. -->
+    <!-- Whether two test classes run at a time. For chaos-tests, only the slow stage enables this. -->
     <tests.side.by.side>false</tests.side.by.side>
     <!-- Short test runs end before the optimizing compiler has paid for itself. -->
     <tests.jit.level>1</tests.jit.level>

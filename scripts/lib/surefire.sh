@@ -42,6 +42,7 @@ run_tests() {
 
 # Prints the tools that a test class needs, judging by its path and by the fixtures that it names.
 tools_of_test() {
+    case $1 in features/backup/* | chaos-tests/*/cluster/backup/*) echo pgbackrest ;; esac
     case $1 in
     chaos-tests/*/cluster/* | chaos-tests/*/faults/*)
         echo postgresql etcd etcdctl haproxy
@@ -59,15 +60,17 @@ tools_of_test() {
     esac
 }
 
-# Takes arguments of the form CLASS or CLASS#METHOD, and sets `modules` and `tools` to what those tests need.
+# Takes arguments of the form CLASS or CLASS#METHOD, and sets `modules`, `tools` and `needs_s3` for those tests.
 locate_tests() {
     modules=''
     tools=''
+    needs_s3=''
     for name; do
         class=${name%%#*}
         file=$(for tests in $(module_paths src/test); do (cd "$root" && find "$tests" -name "$class.java"); done | head -n 1)
         [ -n "$file" ] || die 2 "test: found no test class '$class'; expected the name of a file below a module's src/test"
         modules=${modules:+$modules,}${file%%/src/*}
         tools="$tools $(tools_of_test "$file")"
+        case $file in chaos-tests/*) if grep -q S3 "$root/$file"; then needs_s3=yes; fi ;; esac
     done
 }

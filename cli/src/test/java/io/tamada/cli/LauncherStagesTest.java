@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `./tamada test` and `.ci/run` in a checkout whose Maven only records its arguments and
 /// writes a test report. The machine has neither Docker nor Node nor apt-get.
@@ -23,9 +24,9 @@ class LauncherStagesTest {
 
     private static final String REAL_TOOLS =
             "sh awk cat chmod cksum cp dirname find flock grep head id ln mkdir mv nice readlink rm"
-                    + " sed sort tee tr xargs";
+                    + " sed setsid sort tee tr xargs";
     private static final String FAKE_TOOLS =
-            "gcc etcd etcdctl haproxy patronictl pgbouncer prometheus curl";
+            "gcc etcd etcdctl haproxy patronictl pgbouncer prometheus curl pgbackrest";
 
     @TempDir Path machine;
 
@@ -70,6 +71,7 @@ class LauncherStagesTest {
                 *" package "*) mkdir -p cli/target/stage/lib ;;
                 *" test "*)
                     mkdir -p $reports
+                    rclone version >"$HOME/rclone-of-tests" 2>&1
                     echo '<testsuite tests="3" errors="0" skipped="1" failures="0">' >$reports/TEST-a.xml
                 esac
                 case " $* " in *" $FAILING "*) echo "[ERROR] a finding" && exit 1 ;; esac""");
@@ -140,16 +142,13 @@ class LauncherStagesTest {
                         "[check] static checks completed",
                         "Node (npm) is not installed",
                         "[slow] 2 passed",
+                        "skipped the S3 tests",
+                        "[analysis] no findings",
                         "Docker is not running");
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "test, the tests",
-        "-Panalysis, the static analysis",
-        "spotless:check, the format check",
-        "shellcheck, shellcheck"
-    })
+    @CsvSource({"test, the tests", "spotless:check, the format check", "shellcheck, shellcheck"})
     void aPartThatFailsEndsCiAndIsNamedInTheClosingLine(String failing, String part)
             throws Exception {
         StageRun ci = run(".ci/run", failing);
@@ -157,6 +156,35 @@ class LauncherStagesTest {
         assertThat(ci.code()).isEqualTo(1);
         assertThat(ci.closingLine()).startsWith("CI failed:").contains("FAILED: " + part);
         assertThat(mavenCallsWith("-Dgroups=slow")).isEmpty();
+    }
+
+    /// In CI, the analysis runs concurrently with the slow stage.
+    @ParameterizedTest
+    @ValueSource(strings = {".ci/run", ".ci/run --slow", "./tamada check"})
+    void aFindingOfTheStaticAnalysisIsAFailure(String command) throws Exception {
+        StageRun result = run(command, "-Panalysis");
+
+        assertThat(result.code()).as(result.output()).isEqualTo(1);
+        assertThat(result.output()).contains("[ERROR] a finding");
+        assertThat(result.closingLine())
+                .contains("FAILED: the static analysis")
+                .doesNotContain("CI passed", "[shipped]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.60.1-DEV, 1.73.3", "1.65.0, 1.65.0", "2.0.1, 2.0.1"})
+    void theSlowStageInstallsRcloneOnceIfTheInstalledOneIsTooOld(String installed, String used)
+            throws Exception {
+        fake("bin/rclone", "echo rclone v" + installed);
+        fake("new-rclone", "echo rclone v1.73.3");
+        fake("bin/micromamba", "mkdir -p \"$4/bin\" && mv \"$HOME/new-rclone\" \"$4/bin/rclone\"");
+
+        for (int round = 0; round < 2; round++) {
+            StageRun slow = run("./tamada test --slow");
+
+            assertThat(slow.closingLine()).isEqualTo("2 passed, 0 failed, 1 skipped");
+            assertThat(machine.resolve("rclone-of-tests")).hasContent("rclone v" + used);
+        }
     }
 
     @ParameterizedTest

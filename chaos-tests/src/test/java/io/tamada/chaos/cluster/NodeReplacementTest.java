@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The procedures of docs/how-to/nodes.md, under a writer, with synchronous
 /// replication.
 @Tag("slow")
+@Order(1)
 class NodeReplacementTest {
 
     private static final String STANDBYS =

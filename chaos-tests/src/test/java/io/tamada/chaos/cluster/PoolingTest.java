@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What applications notice through the poolers.
 @Tag("slow")
+@Order(2)
 class PoolingTest {
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();

@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A cluster that follows another one: it copies it, follows it through a failover of its own
 /// leader, and is promoted when the setting goes.
 @Tag("slow")
+@Isolated("it starts two clusters")
 class StandbyClusterTest {
 
     private static final Duration BACK = Duration.ofSeconds(60);

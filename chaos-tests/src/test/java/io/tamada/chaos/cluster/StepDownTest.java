@@ -8,8 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
+@Isolated("it measures pauses in writes")
 class StepDownTest {
 
     private static final Duration BACK = Duration.ofSeconds(30);

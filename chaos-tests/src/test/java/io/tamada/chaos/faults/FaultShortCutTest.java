@@ -8,9 +8,11 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// One repeat of the rows that say most, with the busy clients, for every change.
 @Tag("slow")
+@Isolated("its clients keep the processors busy")
 class FaultShortCutTest {
 
     private static Tier tier;

@@ -13,11 +13,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A failover to a member that the `failsafe` key does not name.
 @Tag("slow")
+@Isolated("it keeps the processors busy")
 final class FailsafeOverrideSimulationTest {
 
     /// Long enough for leases and failsafe acknowledgements to expire, and for an election.

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.decision.RuleId;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Failsafe mode where nothing fails but the store.
 @Tag("slow")
+@Isolated("it keeps the processors busy")
 final class FailsafeSimulationTest {
 
     private static final RuleId[] ENDS_OF_A_PRIMARY = {
