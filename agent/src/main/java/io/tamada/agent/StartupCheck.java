@@ -1,9 +1,9 @@
 package io.tamada.agent;
 
 import io.tamada.agent.run.NameCheck;
-import io.tamada.agent.run.PostgresBinDirectory;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.rest.peer.AddressProbe;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import io.tamada.agent.run.PostgresBinDirectory;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.UnknownKeys;
@@ -9,6 +8,7 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import io.tamada.rest.control.ConfigCheck;
 import java.io.IOException;
 import java.nio.file.Path;

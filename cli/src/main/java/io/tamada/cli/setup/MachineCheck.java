@@ -1,6 +1,5 @@
 package io.tamada.cli.setup;
 
-import io.tamada.agent.run.PostgresBinDirectory;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.ExitCodes;
@@ -14,6 +13,7 @@ import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.PostgresBinDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.tamada.agent.run;
+package io.tamada.postgres.settings;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
