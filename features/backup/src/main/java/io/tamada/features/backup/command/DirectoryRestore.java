@@ -2,22 +2,185 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.command.ExitCodes;
 import io.tamada.command.OperatorCommand;
+import io.tamada.config.AgentSettings;
+import io.tamada.config.mapping.SettingsMapping;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.scratch.MemberConfigFile;
+import io.tamada.features.backup.scratch.ScratchDirectory;
+import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.os.FileFailure;
+import io.tamada.platform.os.Privileges;
+import io.tamada.platform.process.CleanEnvironment;
+import io.tamada.postgres.settings.InstanceSettings;
+import io.tamada.postgres.settings.PostgresBinDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/// The options of `tamada restore --to-dir`. This class prepares or removes the directory, and
+/// gives up the privileges of root.
 final class DirectoryRestore {
-    @Option(names = "--to-dir", paramLabel = "DIR", description = "TO BE WRITTEN.")
+
+    private static final int WRITABLE_BY_OTHERS = 0002;
+
+    @Option(
+            names = "--to-dir",
+            paramLabel = "DIR",
+            description =
+                    "Restore into this new or empty directory, and start a temporary server there. The cluster and the repository are not changed. Run it on a node, as root or as the owner of the data directory.")
     private @Nullable Path directory;
+
+    @Option(
+            names = "--remove",
+            description = "With --to-dir: stop the temporary server in DIR, and delete its files.")
+    private boolean remove;
 
     /// Whether any option of this form was given.
     boolean isRequested() {
-        return directory != null;
+        return directory != null || remove;
     }
 
     void run(OperatorCommand command, DcsOptions store, RestoreTargetOptions target)
             throws CommandException {
-        throw new UnsupportedOperationException("TO BE WRITTEN");
+        if (directory == null) {
+            throw refusal("nothing", "the directory of the temporary server");
+        } else if (!directory.toString().matches("\\P{Cntrl}+")) {
+            throw refusal("an empty name or a control character", "the name of a directory");
+        }
+        try {
+            var scratch = new ScratchDirectory(realPath(directory.toAbsolutePath()));
+            if (!remove) {
+                restore(command, store, target, scratch);
+            } else if (target.hasTarget() || target.timeline() != null) {
+                throw new CommandException(
+                        ExitCodes.BAD_CONFIGURATION,
+                        "--remove: found --at or --timeline, expected only --to-dir DIR");
+            } else {
+                remove(command, scratch);
+            }
+        } catch (IOException failure) {
+            throw refusal(FileFailure.text(failure), "a directory that can be used");
+        } catch (BackupException failure) {
+            throw new CommandException(1, failure.reason());
+        }
+    }
+
+    private static void restore(
+            OperatorCommand command,
+            DcsOptions store,
+            RestoreTargetOptions target,
+            ScratchDirectory scratch)
+            throws CommandException, IOException, BackupException {
+        var restore = new TemporaryRestore(command, target.target(), target.timeline(), scratch);
+        AgentSettings agent = store.requireAgent();
+        Path binaries =
+                PostgresBinDirectory.directory(
+                        agent.postgresql().binaryDirectory(), System.getenv("PATH"));
+        if (binaries == null) {
+            throw new CommandException(
+                    ExitCodes.BAD_CONFIGURATION,
+                    "postgresql.bin_dir: found no PostgreSQL, expected the directory of its binaries");
+        }
+        InstanceSettings member = SettingsMapping.postgres(() -> agent, binaries);
+        Path root = scratch.root();
+        Path configFile = MemberConfigFile.of(member);
+        if (Files.notExists(configFile)) {
+            throw new CommandException(
+                    1,
+                    "This member has no backup repository, because %s does not exist. See tamada backup status."
+                            .formatted(configFile));
+        } else if (!Files.isReadable(configFile)) {
+            throw new CommandException(
+                    1, "Run this command as root, or as the owner of the data directory.");
+        } else if (root.startsWith(realPath(member.dataDirectory()))
+                || root.startsWith(realPath(member.configFiles()))) {
+            throw refusal(root, "a directory outside the member's data and configuration");
+        } else if (!DurableFiles.isEmptyOrAbsent(root)) {
+            throw refusal(
+                    root
+                            + (scratch.isClaimed()
+                                    ? ", which holds a temporary server"
+                                    : ", which is not empty"),
+                    "a new or empty directory"
+                            + (scratch.isClaimed() ? ". Use --remove first." : ""));
+        }
+        boolean exists = Files.exists(root);
+        int owner = CleanEnvironment.owner(configFile);
+        if (exists && isShared(root, owner)) {
+            throw refusal(root + ", which other users can write to", "a new directory");
+        }
+        // The certificates for etcd may be readable only by root.
+        ClusterView cluster = readCluster(command, store, agent);
+        if (CleanEnvironment.effectiveUser() == 0) {
+            Files.createDirectories(root);
+            for (String id : List.of("unix:uid", "unix:gid")) {
+                Files.setAttribute(
+                        root, id, Files.getAttribute(configFile, id), LinkOption.NOFOLLOW_LINKS);
+            }
+            dropPrivileges(Objects.requireNonNull(configFile.getParent()));
+        }
+        scratch.claim(exists);
+        restore.run(member, cluster);
+    }
+
+    private static boolean isShared(Path root, int owner) throws IOException {
+        int present = CleanEnvironment.owner(root);
+        return (present != 0 && present != owner)
+                || ((Integer) Files.getAttribute(root, "unix:mode") & WRITABLE_BY_OTHERS) != 0;
+    }
+
+    private static ClusterView readCluster(
+            OperatorCommand command, DcsOptions store, AgentSettings agent) {
+        try {
+            return DcsOptions.read(store.settings(), agent.scope()).view();
+        } catch (CommandException failure) {
+            command.warn("The restore continues without etcd. " + failure.getMessage());
+            return ClusterView.EMPTY;
+        }
+    }
+
+    private static void remove(OperatorCommand command, ScratchDirectory scratch)
+            throws CommandException, BackupException {
+        if (!scratch.isClaimed()) {
+            throw refusal(
+                    scratch.root(),
+                    "a directory that tamada restore --to-dir has created, and that this user can read");
+        }
+        dropPrivileges(scratch.root());
+        scratch.remove();
+        command.print(
+                "The temporary server is stopped, and its files are deleted.%s\n"
+                        .formatted(
+                                Files.exists(scratch.root())
+                                        ? " The directory " + scratch.root() + " itself remains."
+                                        : ""));
+    }
+
+    private static void dropPrivileges(Path owned) throws CommandException {
+        if (Privileges.dropFor(owned) instanceof Privileges.Refused(String reason)) {
+            throw new CommandException(ExitCodes.BAD_CONFIGURATION, reason);
+        }
+    }
+
+    /// Resolves the links in the part of the path that exists.
+    private static Path realPath(Path path) throws IOException {
+        Path parent = path.getParent();
+        return parent == null || Files.exists(path)
+                ? path.toRealPath()
+                : realPath(parent).resolve(path.getFileName()).normalize();
+    }
+
+    private static CommandException refusal(Object found, String expected) {
+        return new CommandException(
+                ExitCodes.BAD_CONFIGURATION,
+                "--to-dir: found %s, expected %s".formatted(found, expected));
     }
 }
