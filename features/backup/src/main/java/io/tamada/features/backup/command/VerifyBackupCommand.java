@@ -2,12 +2,30 @@ package io.tamada.features.backup.command;
 
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
+import io.tamada.features.backup.proof.ProofOperation;
+import io.tamada.features.operations.command.NoWaitOption;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
-@Command(name = "verify", description = "TO BE WRITTEN.")
+/// The command `tamada backup verify`, which starts a proof and follows it.
+@Command(
+        name = "verify",
+        description = {
+            "Prove by a test restore that the cluster can be recovered.",
+            "A member restores the newest backup into a scratch directory, replays the WAL up to now, and runs pg_amcheck and the queries in tamada.backup.proof_queries."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamada backup verify", "  tamada backup verify --no-wait"})
 final class VerifyBackupCommand extends BackupSubcommand {
+
+    @Mixin private NoWaitOption noWait = new NoWaitOption();
+
     @Override
     void run(ClusterBackups backups, DcsOptions store) throws CommandException {
-        throw new UnsupportedOperationException("TO BE WRITTEN");
+        backups.run(
+                ProofOperation.KIND,
+                new ProofOperation.ProofRequest(false),
+                ProofOperation.plan(backups.view()),
+                noWait);
     }
 }

@@ -3,26 +3,91 @@ package io.tamada.features.backup.proof;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.member.OperationParameters;
+import io.tamada.features.backup.settings.BackupSettings;
+import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
+/// The operation `backup-proof`, which proves by a real restore that the cluster can be recovered
+/// to the present. It holds the lock of backups, so nothing expires while it reads the repository.
 public final class ProofOperation implements OperationKind {
-    public ProofOperation(BackupServices services) {}
 
-    @Override
-    public String name() {
-        return "backup-proof";
+    public static final String KIND = "backup-proof";
+
+    private static final Duration MAX_ARCHIVE_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration MARGIN = Duration.ofMinutes(2);
+
+    /// @param afterFailover whether a failover has caused the proof.
+    public record ProofRequest(boolean afterFailover) {}
+
+    private final Map<String, StepAction> actions;
+
+    public ProofOperation(BackupServices services) {
+        actions =
+                Map.of(
+                        ProofMarkerStep.ACTION,
+                        new ProofMarkerStep(services),
+                        ProofRestoreStep.ACTION,
+                        new ProofRestoreStep(services),
+                        RecordProofStep.ACTION,
+                        new RecordProofStep(services));
+    }
+
+    public static PlanResult plan(ClusterView cluster) {
+        if (BackupSettings.of(cluster.config()).repository() == null) {
+            return new PlanResult.NotPossible(LocalRepository.NOT_CONFIGURED);
+        } else if (cluster.leaderMember() == null) {
+            return new PlanResult.NotPossible(
+                    "A proof writes a marker on the primary, but the cluster has no leader.");
+        }
+        ProofSettings settings = ProofSettings.of(cluster.config());
+        return new PlanResult.Planned(
+                List.of(
+                        OperationStep.of(
+                                ProofMarkerStep.ACTION,
+                                "",
+                                "Write and archive a marker",
+                                archiveTimeout(settings).plus(MARGIN)),
+                        OperationStep.of(
+                                ProofRestoreStep.ACTION,
+                                "",
+                                "Restore and check the newest backup",
+                                settings.timeout()),
+                        OperationStep.of(RecordProofStep.ACTION, "", "Record the result", MARGIN)),
+                Set.of(BackupServices.BACKUP_LOCK),
+                List.of());
+    }
+
+    static Duration archiveTimeout(ProofSettings settings) {
+        return Collections.min(List.of(settings.timeout(), MAX_ARCHIVE_TIMEOUT));
     }
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return new PlanResult.NotPossible("TO BE WRITTEN");
+        return OperationParameters.plan(parameters, ProofRequest.class, _ -> plan(cluster));
+    }
+
+    @Override
+    public String name() {
+        return KIND;
     }
 
     @Override
     public Map<String, StepAction> actions() {
-        return Map.of();
+        return actions;
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        return operation.notes().getOrDefault(ProofWorkStep.MESSAGE, "");
     }
 }

@@ -1,14 +1,90 @@
 package io.tamada.features.backup.proof;
 
+import io.tamada.core.time.Monotonic;
+import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.Repository;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+/// Starts the proofs that are due, if this member is the leader. On every member, it removes the
+/// files of a proof during which the agent was killed.
 public final class ProofScheduler {
+
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    public ProofScheduler(
-            BackupServices services, BooleanSupplier isArchiveComplete) {} // TO BE WRITTEN
+    /// A new leader first archives the WAL of its predecessor. If the archive stays incomplete,
+    /// the proof starts nevertheless, and records the failure.
+    private static final Duration ARCHIVE_TIMEOUT = Duration.ofMinutes(15);
 
-    public void tick() throws InterruptedException {}
+    private static final Logger LOG = LoggerFactory.getLogger(ProofScheduler.class);
+
+    private final BackupServices services;
+    private final BooleanSupplier isArchiveComplete;
+    private boolean hasRemovedLeftovers;
+    private @Nullable Monotonic archiveDeadline;
+
+    /// @param isArchiveComplete whether archiving works and the primary has archived the WAL that
+    ///     its predecessor left.
+    public ProofScheduler(BackupServices services, BooleanSupplier isArchiveComplete) {
+        this.services = services;
+        this.isArchiveComplete = isArchiveComplete;
+    }
+
+    public void tick() throws InterruptedException {
+        if (!hasRemovedLeftovers) {
+            hasRemovedLeftovers = ProofRun.removeLeftovers(services);
+        }
+        try {
+            ProofRules.ProofReason reason = due();
+            Monotonic now = services.context().clock().now();
+            if (reason == null) {
+                archiveDeadline = null;
+                return;
+            } else if (archiveDeadline == null) {
+                archiveDeadline = now.plus(ARCHIVE_TIMEOUT);
+            }
+            if (now.isAtOrAfter(archiveDeadline) || isArchiveComplete.getAsBoolean()) {
+                var request =
+                        new ProofOperation.ProofRequest(reason == ProofRules.ProofReason.FAILOVER);
+                String id = services.startOperation(ProofOperation.KIND, request, "schedule");
+                LOG.info(
+                        "Started the proof {} ({})",
+                        id,
+                        reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+            }
+        } catch (BackupException failure) {
+            // A backup or a proof holds the lock, or etcd is unreachable. The proof stays due.
+            LOG.debug("No proof is started: {}", failure.reason());
+        }
+    }
+
+    private ProofRules.@Nullable ProofReason due() throws BackupException {
+        if (!services.isPrimaryLeader()) {
+            return null;
+        }
+        Repository repository = services.settings().repository();
+        Duration interval = ProofSettings.of(services.clusterConfig()).interval();
+        if (repository == null || interval.isZero()) {
+            return null;
+        }
+        // The scheduler of backups keeps the leader's catalog up to date.
+        Catalog catalog = services.catalogs().latest().catalog();
+        return ProofRules.due(
+                interval,
+                services.records().read(ProofAttempt.RECORD, ProofAttempt.class),
+                new ProofRules.ProofSubject(
+                        repository.location(),
+                        catalog == null || catalog.backups().isEmpty()
+                                ? null
+                                : catalog.backups().getLast().stoppedAt(),
+                        RecordProofStep.leaderTimeline(services)),
+                Instant.now());
+    }
 }

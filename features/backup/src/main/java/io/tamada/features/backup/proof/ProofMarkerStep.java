@@ -1,0 +1,73 @@
+package io.tamada.features.backup.proof;
+
+import io.tamada.features.backup.catalog.WalMarker;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.scratch.ArchivedMarker;
+import io.tamada.features.operations.model.DurableOperation;
+import io.tamada.features.operations.model.OperationStep;
+import io.tamada.features.operations.model.StepAction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+
+/// Writes the marker to which a proof recovers, and waits until it is archived.
+final class ProofMarkerStep extends ProofWorkStep {
+
+    static final String ACTION = "write-marker";
+
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    /// A primary that is being restarted or demoted refuses the marker for a short time.
+    private static final int MAX_SQL_ATTEMPTS = 15;
+
+    ProofMarkerStep(BackupServices services) {
+        super(services);
+    }
+
+    @Override
+    public boolean canRunHere(DurableOperation operation, OperationStep step) {
+        return services.isPrimaryLeader();
+    }
+
+    @Override
+    String activity() {
+        return "%s is writing a marker and archiving it.".formatted(services.name());
+    }
+
+    @Override
+    String work(DurableOperation operation, Map<String, String> notes)
+            throws BackupException, InterruptedException {
+        // An unreachable repository is reported here, with its cause.
+        var _ = services.catalogs().require(Duration.ZERO);
+        Duration timeout =
+                ProofOperation.archiveTimeout(ProofSettings.of(services.clusterConfig()));
+        for (int attempt = 1; ; attempt++) {
+            try (Connection primary = services.connect(RESPONSE_TIMEOUT)) {
+                WalMarker marker =
+                        ArchivedMarker.write(primary, "tamada proof " + operation.id(), timeout);
+                notes.put(MARKER, marker.position().toString());
+                notes.put(TIMELINE, Integer.toString(marker.segment().timeline()));
+                return "The marker at %s is in the WAL segment %s."
+                        .formatted(marker.position(), marker.segment());
+            } catch (SQLException failure) {
+                if (!services.isPrimaryLeader()) {
+                    // The runner gives up the step, and the next leader repeats it.
+                    throw new InterruptedException();
+                } else if (attempt == MAX_SQL_ATTEMPTS) {
+                    throw new BackupException(
+                            "The marker cannot be written: " + failure.getMessage());
+                }
+                Thread.sleep(RETRY_INTERVAL);
+            }
+        }
+    }
+
+    /// This is the first step, so it is undone however the proof fails.
+    @Override
+    public StepAction undo() {
+        return new RecordProofStep(services);
+    }
+}

@@ -1,0 +1,190 @@
+package io.tamada.features.backup.proof;
+
+import io.tamada.config.AgentSettings;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.Ancestry;
+import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RestorePlan;
+import io.tamada.features.backup.catalog.RestorePlanner;
+import io.tamada.features.backup.catalog.RestoreTarget;
+import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.report.ReadableUnits;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.backup.scratch.DiskSpaceWatch;
+import io.tamada.features.backup.scratch.ScratchDirectory;
+import io.tamada.features.backup.scratch.ScratchServer;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Restores the newest backup on this member, checks it, and removes it.
+final class ProofRun {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProofRun.class);
+
+    /// The greatest length of each part of the file that explains a failure.
+    private static final int MAX_DETAIL_BYTES = 1 << 20;
+
+    /// The agent has one scratch directory, which the scheduler must not remove during a proof.
+    private static final ReentrantLock DIRECTORY_LOCK = new ReentrantLock();
+
+    private final BackupServices services;
+    private final Map<String, String> notes;
+    private final ScratchDirectory directory;
+    private final ScratchServer server;
+
+    /// @param notes receives the label of the backup, the time and the size.
+    ProofRun(BackupServices services, Map<String, String> notes) {
+        this.services = services;
+        this.notes = notes;
+        this.directory = directory(services);
+        this.server = new ScratchServer(directory, services.context().server().settings(), true);
+    }
+
+    /// Members on one machine may share the configured directory.
+    private static ScratchDirectory directory(BackupServices services) {
+        AgentSettings settings = services.context().settings();
+        String configured = settings.values().find(ProofSettings.DIRECTORY);
+        String member = (settings.scope() + "-" + services.name()).replaceAll("[^\\w.-]", "_");
+        return new ScratchDirectory(
+                configured == null
+                        ? services.localRepository().directory().resolve("proof")
+                        : Path.of(configured, "proof-" + member));
+    }
+
+    /// Returns false if a proof is running, or if the files could not be removed.
+    static boolean removeLeftovers(BackupServices services) {
+        if (!DIRECTORY_LOCK.tryLock()) {
+            return false;
+        }
+        try {
+            return remove(directory(services));
+        } finally {
+            DIRECTORY_LOCK.unlock();
+        }
+    }
+
+    private static boolean remove(ScratchDirectory directory) {
+        try {
+            directory.remove();
+            return true;
+        } catch (BackupException failure) {
+            LOG.warn("The files of a proof remain. {}", failure.reason());
+            return false;
+        }
+    }
+
+    /// Returns what was checked.
+    String run(Lsn marker, int timeline) throws BackupException, InterruptedException {
+        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        RestorePlanner.RestoreChoice.Reachable choice = choose(catalog, marker, timeline);
+        notes.put(ProofWorkStep.BACKUP, choice.backup().label());
+        Path details = services.localRepository().directory().resolve("proof.log");
+        DIRECTORY_LOCK.lockInterruptibly();
+        try {
+            boolean _ = details.toFile().delete();
+            directory.remove();
+            directory.claim(false);
+            return DiskSpaceWatch.run(
+                    directory.root(),
+                    choice.backup().databaseBytes(),
+                    () -> restoreAndCheck(catalog, choice.plan()));
+        } catch (BackupException failure) {
+            throw saveDetails(details)
+                    ? new BackupException(
+                            "%s The details are in %s on %s."
+                                    .formatted(failure.reason(), details, services.name()))
+                    : failure;
+        } finally {
+            try {
+                boolean _ = remove(directory);
+            } finally {
+                DIRECTORY_LOCK.unlock();
+            }
+        }
+    }
+
+    /// Chooses the newest backup from which the marker can be reached.
+    static RestorePlanner.RestoreChoice.Reachable choose(Catalog catalog, Lsn marker, int timeline)
+            throws BackupException {
+        if (RestorePlanner.plan(catalog, new RestoreTarget.AtLsn(marker), timeline, null, null)
+                instanceof RestorePlanner.RestoreChoice.Reachable reachable) {
+            return reachable;
+        }
+        Ancestry ancestry = catalog.ancestry(timeline);
+        List<BackupEntry> backups = catalog.backups().stream().filter(ancestry::includes).toList();
+        if (backups.isEmpty()) {
+            throw new BackupException(
+                    "The repository has no backup from which the timeline %d can be reached."
+                            .formatted(timeline));
+        }
+        WalSegment segment = backups.getLast().firstSegment();
+        while (catalog.archive().contains(segment)) {
+            segment = ancestry.segment(segment.number() + 1, catalog.segmentSize());
+        }
+        throw new BackupException(
+                "The backup %s cannot be recovered to the marker at %s, because the WAL segment %s is missing from the archive."
+                        .formatted(backups.getLast().label(), marker, segment));
+    }
+
+    private String restoreAndCheck(Catalog catalog, RestorePlan plan)
+            throws BackupException, InterruptedException {
+        PgBackRest own = services.pgBackRest();
+        long begun = System.nanoTime();
+        server.restore(
+                ScratchServer.pgBackRest(directory, own.program(), own.config()),
+                catalog,
+                plan,
+                services.settings().processes());
+        Duration time = Duration.ofNanos(System.nanoTime() - begun);
+        long bytes;
+        try {
+            bytes =
+                    DurableFiles.size(directory.root())
+                            - DurableFiles.size(directory.data().resolve("pg_wal"));
+        } catch (IOException failure) {
+            throw new BackupException("The restored files cannot be read: " + failure);
+        }
+        notes.put(ProofWorkStep.SECONDS, Long.toString(time.toSeconds()));
+        notes.put(ProofWorkStep.BYTES, Long.toString(bytes));
+        return "The backup %s was restored and recovered to the marker on timeline %d in %s (%s). %s"
+                .formatted(
+                        plan.backupLabel(),
+                        plan.timeline(),
+                        ReadableUnits.duration(time),
+                        ReadableUnits.bytes(bytes),
+                        new ProofChecks(server, ProofSettings.of(services.clusterConfig())).run());
+    }
+
+    /// The logs can quote data, so they are kept in a file that only the owner can read.
+    private boolean saveDetails(Path details) {
+        if (!directory.isClaimed() || !Files.exists(directory.log())) {
+            return false;
+        }
+        try (OutputStream out = Files.newOutputStream(details)) {
+            for (Path part : List.of(directory.log(), server.output())) {
+                if (Files.exists(part)) {
+                    try (InputStream in = Files.newInputStream(part)) {
+                        in.skipNBytes(Math.max(0, Files.size(part) - MAX_DETAIL_BYTES));
+                        var _ = in.transferTo(out);
+                    }
+                }
+            }
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+}
