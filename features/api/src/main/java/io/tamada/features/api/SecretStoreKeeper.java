@@ -47,8 +47,9 @@ public final class SecretStoreKeeper {
             if (!Objects.equals(failure.getMessage(), loggedProblem)) {
                 loggedProblem = failure.getMessage();
                 LOG.warn("The secret store cannot be checked. {}", loggedProblem);
+            } else {
+                Thread.sleep(FAILURE_DELAY);
             }
-            Thread.sleep(FAILURE_DELAY);
         }
     }
 }
