@@ -7,7 +7,7 @@ tests:
       - {series: 'patroni_primary{scope="s",name="a"}', values: 0+0x200}
       - {series: 'patroni_standby_leader{scope="s",name="a"}', values: 0+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: NoLeader
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
@@ -18,14 +18,14 @@ tests:
     input_series:
       - {series: 'patroni_primary{scope="s",name="a"}', values: 0+0x200}
       - {series: 'patroni_standby_leader{scope="s",name="a"}', values: 1+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: NoLeader, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: NoLeader, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'patroni_primary{scope="s",name="a"}', values: 1+0x200}
       - {series: 'patroni_primary{scope="s",name="b"}', values: 1+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: TwoPrimaries
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
@@ -36,7 +36,7 @@ tests:
     input_series:
       - {series: 'patroni_primary{scope="s",name="a"}', values: 1+0x200}
       - {series: 'patroni_primary{scope="s",name="b"}', values: 0+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: TwoPrimaries, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: TwoPrimaries, exp_alerts: []}]
 
   - interval: 1m
     input_series:
@@ -61,7 +61,7 @@ tests:
       - {series: 'tamada_failover_candidates{scope="s",name="a"}', values: 0+0x200}
       - {series: 'tamada_members{scope="s",name="a"}', values: 3+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: NoFailoverCandidate
         exp_alerts:
           - exp_labels: {severity: warning, scope: s}
@@ -72,13 +72,13 @@ tests:
     input_series:
       - {series: 'tamada_failover_candidates{scope="s",name="a"}', values: 0+0x200}
       - {series: 'tamada_members{scope="s",name="a"}', values: 1+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: NoFailoverCandidate, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: NoFailoverCandidate, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'postgresql_replication_lag_bytes{scope="s",name="a",node="b"}', values: -1+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: ReplicationBroken
         exp_alerts:
           - exp_labels: {severity: critical, scope: s, node: b}
@@ -88,13 +88,13 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'postgresql_replication_lag_bytes{scope="s",name="a",node="b"}', values: 0+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: ReplicationBroken, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: ReplicationBroken, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'postgresql_replication_lag_bytes{scope="s",name="a",node="b"}', values: 200000000+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: ReplicationLagHigh
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, node: b}
@@ -104,7 +104,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'postgresql_replication_lag_bytes{scope="s",name="a",node="b"}', values: 90000000+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: ReplicationLagHigh, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: ReplicationLagHigh, exp_alerts: []}]
 
   - interval: 1m
     input_series:
@@ -160,7 +160,7 @@ tests:
       - {series: 'tamada_sync_members{scope="s",name="a"}', values: 0+0x200}
       - {series: 'tamada_sync_members_wanted{scope="s",name="a"}', values: 1+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: SyncStandbyMissing
         exp_alerts:
           - exp_labels: {severity: critical, scope: s}
@@ -171,13 +171,13 @@ tests:
     input_series:
       - {series: 'tamada_sync_members{scope="s",name="a"}', values: 2+0x200}
       - {series: 'tamada_sync_members_wanted{scope="s",name="a"}', values: 1+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: SyncStandbyMissing, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: SyncStandbyMissing, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'tamada_guard_ready{scope="s",name="a"}', values: 0+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: GuardMissing
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
@@ -188,13 +188,13 @@ tests:
     input_series:
       - {series: 'tamada_guard_ready{scope="s",name="a"}', values: 0+0x200}
       - {series: 'tamada_watchdog_ready{scope="s",name="a"}', values: 1+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: GuardMissing, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: GuardMissing, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'tamada_storage_takes_writes{scope="s",name="a"}', values: 0+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: StorageFailing
         exp_alerts:
           - exp_labels: {severity: critical, scope: s, name: a}
@@ -204,7 +204,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'tamada_storage_takes_writes{scope="s",name="a"}', values: 1+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: StorageFailing, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: StorageFailing, exp_alerts: []}]
 
   - interval: 1m
     input_series:
@@ -227,7 +227,7 @@ tests:
       - {series: 'tamada_slot_retained_bytes{scope="s",name="a",slot="x"}', values: 6+0x200}
       - {series: 'tamada_disk_free_bytes{scope="s",name="a"}', values: 10+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: SlotRetainsWal
         exp_alerts:
           - exp_labels: {severity: warning, scope: s, name: a}
@@ -238,7 +238,7 @@ tests:
     input_series:
       - {series: 'tamada_slot_retained_bytes{scope="s",name="a",slot="x"}', values: 4+0x200}
       - {series: 'tamada_disk_free_bytes{scope="s",name="a"}', values: 10+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: SlotRetainsWal, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: SlotRetainsWal, exp_alerts: []}]
 
   - interval: 1m
     input_series:
@@ -270,7 +270,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'tamada_webhook_deliveries_total{scope="s",name="a",webhook="w",result="failed"}', values: 3+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: WebhookFailing, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: WebhookFailing, exp_alerts: []}]
 
   - interval: 1m
     input_series:
@@ -289,7 +289,7 @@ tests:
     input_series:
       - {series: 'haproxy_backend_active_servers{proxy="primary"}', values: 0+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: HAProxyBackendDown
         exp_alerts:
           - exp_labels: {severity: critical, proxy: primary}
@@ -299,13 +299,13 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'haproxy_backend_active_servers{proxy="primary"}', values: 1+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: HAProxyBackendDown, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: HAProxyBackendDown, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'haproxy_backend_connect_time_average_seconds{proxy="primary"}', values: 0.2+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: HAProxyHighLatency
         exp_alerts:
           - exp_labels: {severity: warning, proxy: primary}
@@ -315,13 +315,13 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'haproxy_backend_connect_time_average_seconds{proxy="primary"}', values: 0.05+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: HAProxyHighLatency, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: HAProxyHighLatency, exp_alerts: []}]
 
   - interval: 1m
     input_series:
       - {series: 'pgbouncer_pools_client_waiting_connections{database="d"}', values: 11+0x200}
     alert_rule_test:
-      - eval_time: 3h
+      - eval_time: 15m
         alertname: PgBouncerPoolExhausted
         exp_alerts:
           - exp_labels: {severity: warning, database: d}
@@ -331,4 +331,195 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'pgbouncer_pools_client_waiting_connections{database="d"}', values: 10+0x200}
-    alert_rule_test: [{eval_time: 3h, alertname: PgBouncerPoolExhausted, exp_alerts: []}]
+    alert_rule_test: [{eval_time: 15m, alertname: PgBouncerPoolExhausted, exp_alerts: []}]
+
+  # The leader changes just before the evaluation.
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_archive_failing{scope="s",name="a"}', values: 1+0x26 stale}
+      - {series: 'tamada_backup_archive_failing{scope="s",name="b"}', values: _x29 1+0x20}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: WalArchivingFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s}
+            exp_annotations:
+              summary: s cannot archive WAL
+              runbook_url: monitoring/runbooks/WalArchivingFailing.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_archive_failing{scope="s",name="a"}', values: 1+0x20 0+0x20}
+    alert_rule_test: [{eval_time: 30m, alertname: WalArchivingFailing, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_archive_lag_seconds{scope="s",name="a"}', values: 301+0x30}
+      - {series: 'tamada_backup_archive_failing{scope="s",name="a"}', values: 0+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: WalArchivingLagHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: The WAL archive of s is more than five minutes behind
+              runbook_url: monitoring/runbooks/WalArchivingLagHigh.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_archive_lag_seconds{scope="s",name="a"}', values: 300+0x30}
+      - {series: 'tamada_backup_archive_failing{scope="s",name="a"}', values: 0+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: WalArchivingLagHigh, exp_alerts: []}]
+  # WalArchivingFailing reports this case.
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_archive_lag_seconds{scope="s",name="a"}', values: 900+0x30}
+      - {series: 'tamada_backup_archive_failing{scope="s",name="a"}', values: 1+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: WalArchivingLagHigh, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_wal_discarded{scope="s",name="a"}', values: 0+0x29 1}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: WalDiscarded
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s}
+            exp_annotations:
+              summary: s has discarded WAL that was not archived
+              runbook_url: monitoring/runbooks/WalDiscarded.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_wal_discarded{scope="s",name="a"}', values: 1+0x29 0}
+    alert_rule_test: [{eval_time: 30m, alertname: WalDiscarded, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_recoverable{scope="s",name="a"}', values: 0+0x26 stale}
+      - {series: 'tamada_backup_recoverable{scope="s",name="b"}', values: _x29 0+0x20}
+      - {series: 'tamada_backup_repository_readable{scope="s",name="a"}', values: 1+0x26 stale}
+      - {series: 'tamada_backup_repository_readable{scope="s",name="b"}', values: _x29 1+0x20}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BackupNotRecoverable
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s}
+            exp_annotations:
+              summary: The present state of s cannot be restored from its backups
+              runbook_url: monitoring/runbooks/BackupNotRecoverable.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_recoverable{scope="s",name="a"}', values: 1+0x30}
+      - {series: 'tamada_backup_repository_readable{scope="s",name="a"}', values: 1+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: BackupNotRecoverable, exp_alerts: []}]
+  # BackupRepositoryUnreadable reports this case.
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_recoverable{scope="s",name="a"}', values: 0+0x30}
+      - {series: 'tamada_backup_repository_readable{scope="s",name="a"}', values: 0+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: BackupNotRecoverable, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_configured{scope="s",name="a"}', values: 1+0x30}
+      - {series: 'tamada_backup_repository_readable{scope="s",name="a"}', values: 0+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BackupRepositoryUnreadable
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s}
+            exp_annotations:
+              summary: The backup repository of s cannot be read
+              runbook_url: monitoring/runbooks/BackupRepositoryUnreadable.md
+  # The leader exports no metrics of backups, for example because it runs an older release.
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_configured{scope="s",name="a"}', values: 1+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BackupRepositoryUnreadable
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s}
+            exp_annotations:
+              summary: The backup repository of s cannot be read
+              runbook_url: monitoring/runbooks/BackupRepositoryUnreadable.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_configured{scope="s",name="a"}', values: 1+0x30}
+      - {series: 'tamada_backup_configured{scope="s",name="b"}', values: 1+0x30}
+      - {series: 'tamada_backup_repository_readable{scope="s",name="a"}', values: 1+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: BackupRepositoryUnreadable, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_due_timestamp_seconds{scope="s",name="a"}', values: -9000+0x26 stale}
+      - {series: 'tamada_backup_due_timestamp_seconds{scope="s",name="b"}', values: _x29 -9000+0x20}
+      - {series: 'tamada_backup_last_full_duration_seconds{scope="s",name="a"}', values: 600+0x26 stale}
+      - {series: 'tamada_backup_last_full_duration_seconds{scope="s",name="b"}', values: _x29 600+0x20}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: A scheduled backup of s is overdue
+              runbook_url: monitoring/runbooks/BackupOverdue.md
+  # A backup of this database takes an hour, so it may still be running.
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_due_timestamp_seconds{scope="s",name="a"}', values: -9000+0x30}
+      - {series: 'tamada_backup_last_full_duration_seconds{scope="s",name="a"}', values: 3600+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: BackupOverdue, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_proof_succeeded{scope="s",name="a"}', values: 0+0x26 stale}
+      - {series: 'tamada_backup_proof_succeeded{scope="s",name="b"}', values: _x29 0+0x20}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BackupProofFailed
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: s}
+            exp_annotations:
+              summary: The last test restore of s has failed
+              runbook_url: monitoring/runbooks/BackupProofFailed.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_proof_succeeded{scope="s",name="a"}', values: 0+0x29 1}
+    alert_rule_test: [{eval_time: 30m, alertname: BackupProofFailed, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_proof_due_timestamp_seconds{scope="s",name="a"}', values: -86400+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BackupProofOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: A scheduled test restore of s is overdue
+              runbook_url: monitoring/runbooks/BackupProofOverdue.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_proof_due_timestamp_seconds{scope="s",name="a"}', values: -80000+0x30}
+    alert_rule_test: [{eval_time: 30m, alertname: BackupProofOverdue, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_durable_operations_stuck{scope="s",name="a"}', values: 1+0x30}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OperationStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s}
+            exp_annotations:
+              summary: A durable operation in s is stuck
+              runbook_url: monitoring/runbooks/OperationStuck.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_durable_operations_stuck{scope="s",name="a"}', values: 0+0x20 1+0x20}
+    alert_rule_test: [{eval_time: 30m, alertname: OperationStuck, exp_alerts: []}]
+
+  # A cluster without a repository fires none of the alerts about backups.
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_backup_configured{scope="s",name="a"}', values: 0+0x30}
+    promql_expr_test: [{expr: ALERTS, eval_time: 30m, exp_samples: []}]

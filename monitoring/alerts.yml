@@ -139,3 +139,65 @@ groups:
         annotations:
           summary: "More than ten clients are waiting in PgBouncer for a connection to {{ $labels.database }}"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/PgBouncerPoolExhausted.md'
+      # Only the leader exports most metrics of backups. last_over_time keeps an alert firing while the leader changes.
+      - alert: WalArchivingFailing
+        expr: max by (scope) (last_over_time(tamada_backup_archive_failing[5m])) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} cannot archive WAL"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WalArchivingFailing.md'
+      - alert: WalArchivingLagHigh
+        expr: max by (scope) (last_over_time(tamada_backup_archive_lag_seconds[5m])) > 300 unless max by (scope) (last_over_time(tamada_backup_archive_failing[5m])) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The WAL archive of {{ $labels.scope }} is more than five minutes behind"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WalArchivingLagHigh.md'
+      - alert: WalDiscarded
+        expr: max by (scope) (last_over_time(tamada_backup_wal_discarded[5m])) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.scope }} has discarded WAL that was not archived"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WalDiscarded.md'
+      - alert: BackupNotRecoverable
+        expr: min by (scope) (last_over_time(tamada_backup_recoverable[5m])) == 0 and max by (scope) (last_over_time(tamada_backup_repository_readable[5m])) == 1
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The present state of {{ $labels.scope }} cannot be restored from its backups"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/BackupNotRecoverable.md'
+      - alert: BackupRepositoryUnreadable
+        expr: max by (scope) (tamada_backup_configured) == 1 unless max by (scope) (tamada_backup_repository_readable) == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup repository of {{ $labels.scope }} cannot be read"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/BackupRepositoryUnreadable.md'
+      - alert: BackupOverdue
+        expr: time() - max by (scope) (last_over_time(tamada_backup_due_timestamp_seconds[5m])) > 7200 + 2 * max by (scope) (last_over_time(tamada_backup_last_full_duration_seconds[5m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled backup of {{ $labels.scope }} is overdue"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/BackupOverdue.md'
+      - alert: BackupProofFailed
+        expr: min by (scope) (last_over_time(tamada_backup_proof_succeeded[5m])) == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The last test restore of {{ $labels.scope }} has failed"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/BackupProofFailed.md'
+      - alert: BackupProofOverdue
+        expr: time() - max by (scope) (last_over_time(tamada_backup_proof_due_timestamp_seconds[5m])) > 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled test restore of {{ $labels.scope }} is overdue"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/BackupProofOverdue.md'
+      - alert: OperationStuck
+        expr: max by (scope) (tamada_durable_operations_stuck) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A durable operation in {{ $labels.scope }} is stuck"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/OperationStuck.md'
