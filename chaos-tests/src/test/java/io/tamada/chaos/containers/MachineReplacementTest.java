@@ -59,7 +59,7 @@ class MachineReplacementTest {
         db3.await("tamada doctor", "tamada leave db1");
         assertThat(db3.run("tamada leave db1")).contains("db1 has been removed");
         db4.await("tamada membership", THREE_VOTERS);
-        db4.await("tamada doctor", "^(OK [^\n]*\n)+$");
+        db4.await("tamada doctor", Machines.HEALTHY_WITHOUT_BACKUPS);
         assertThat(db4.run("tamada list; tamada membership")).doesNotContain("db1");
         db4.await("tamada list", "Sync Standby");
 

@@ -69,7 +69,7 @@ class PackagesTest {
         last.await(pooled + " -c 'INSERT INTO beats VALUES (now())'", "INSERT 0 1");
         first.powerOn();
         first.await("tamada list", Machines.TWO_STREAM);
-        first.await("tamada doctor", "^(OK [^\n]*\n)+$");
+        first.await("tamada doctor", Machines.HEALTHY_WITHOUT_BACKUPS);
 
         assertThat(first.run("apt-get -qq purge tamada")).contains("systemctl unmask postgresql@");
         assertThat(first.run("ls /etc/tamada /var/lib/postgresql/tamada/shop /usr/lib").lines())
@@ -155,7 +155,7 @@ class PackagesTest {
                 "-c",
                 "cd; tamada/libexec/tamada-init tamada/bin/tamada agent .config/tamada/tamada.yml");
         first.await(asUser("tamada/bin/tamada list"), Machines.TWO_STREAM);
-        first.await(asUser("tamada/bin/tamada doctor"), "^(OK [^\n]*\n)+$");
+        first.await(asUser("tamada/bin/tamada doctor"), Machines.HEALTHY_WITHOUT_BACKUPS);
     }
 
     private static String asUser(String line) {
