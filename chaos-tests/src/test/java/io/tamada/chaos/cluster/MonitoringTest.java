@@ -32,6 +32,9 @@ class MonitoringTest {
     private static final String SECRET = "whsec_b25seS1mb3ItdGhpcy10ZXN0LTAxMjM0";
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /// This cluster has no backup repository. `BackupMonitoringTest` checks these metrics.
+    private static final Pattern NEEDS_REPOSITORY = Pattern.compile("tamada_backup_(?!configured)");
+
     /// What promtool dislikes, and why it stays.
     private static final Map<String, String> EXCUSED =
             Map.of(
@@ -88,7 +91,9 @@ class MonitoringTest {
                 found(
                         "\\b((?:patroni|postgresql|haproxy|tamada)_(?!runbooks)\\w+)",
                         "alerts.yml")) {
-            prometheus.awaitData(metric);
+            if (!NEEDS_REPOSITORY.matcher(metric).find()) {
+                prometheus.awaitData(metric);
+            }
         }
         checkScrape(cluster, old);
         Sql.execute(old.postgresPort(), "CREATE EXTENSION pg_stat_statements; SELECT pg_sleep(1)");
@@ -161,6 +166,7 @@ class MonitoringTest {
                         "promoted",
                         "node_unhealthy");
         prometheus.awaitData("absent(ALERTS{severity='critical'})");
+        prometheus.awaitData("absent(count_over_time(ALERTS{alertname=~'(Backup|Wal).*'}[1h]))");
         awaitBoard(prometheus, cluster);
 
         assertThat(cluster.tamada("report", "--failover"))
@@ -220,7 +226,9 @@ class MonitoringTest {
                 JSON.readTree(TestPrometheus.SHIPPED.resolve("grafana.json").toFile())
                         .findValuesAsText("expr");
         assertThat(queries).isNotEmpty();
-        queries.forEach(query -> prometheus.awaitData(query.replace("$scope", cluster.scope())));
+        queries.stream()
+                .filter(NEEDS_REPOSITORY.asPredicate().negate())
+                .forEach(query -> prometheus.awaitData(query.replace("$scope", cluster.scope())));
     }
 
     /// Names, types and labels are a promise; `leader.metrics` has them.

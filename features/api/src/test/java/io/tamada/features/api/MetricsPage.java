@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// metrics, and a test passes a sample scrape of that module to [#check]. To update the page, run:
 ///
 ///     ./tamada test MetricsPageTest PoolerMetricsPageTest OperationsMetricsPageTest \
-///         -Dtamada.metrics.write=true
+///         BackupMetricsPageTest -Dtamada.metrics.write=true
 public final class MetricsPage {
 
     private static final String WRITE = "tamada.metrics.write";
@@ -78,6 +78,18 @@ public final class MetricsPage {
                             "Durable operations",
                             """
                             These metrics describe [durable operations](../how-to/durable-operations.md).
+                            """),
+                    new PageSection(
+                            "features/backup",
+                            "Backups",
+                            """
+                            Every member exports `tamada_backup_configured`. Only the leader exports the other metrics, and only if the cluster has
+                            a [backup repository](../how-to/backups.md). A series is absent while its subject does not exist, for example before the
+                            first proof. Times are in seconds since 1970.
+
+                            The leader reads the repository every five minutes, and the result of the last proof every minute. While the repository
+                            is unreadable, the metrics of the backups and of the window keep the values of the last successful read, also after a
+                            failover, and `tamada_backup_recoverable` is 0.
                             """));
 
     private static final Pattern COMMENT = Pattern.compile("# (HELP|TYPE) (\\w+) ?(.*)");

@@ -1,17 +1,111 @@
 package io.tamada.features.backup.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tamada.core.time.Monotonic;
+import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.CatalogCache;
+import io.tamada.features.backup.proof.ProofSettings;
 import io.tamada.features.backup.report.ArchiverStatus;
+import io.tamada.features.backup.report.ProofResult;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.settings.BackupSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Collects the values of the [BackupGauges] from memory, so that a scrape waits for neither the
+/// repository nor etcd.
 public final class BackupMeters {
-    public BackupMeters(
-            BackupServices services,
-            Supplier<@Nullable ArchiverStatus> archiver) {} // TO BE WRITTEN
 
-    public void bind(MeterRegistry registry) {}
+    /// A new leader notices its role within this time. Most runs send no request.
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    public void refresh() {}
+    /// The leader reads the repository every five minutes, and a read can take five more.
+    private static final Duration CATALOG_MAX_AGE = Duration.ofMinutes(15);
+
+    private final BackupServices services;
+    private final Supplier<@Nullable ArchiverStatus> archiver;
+    private final MonitoredRecords records = new MonitoredRecords();
+
+    private @Nullable BackupGauges gauges;
+    private boolean hasThread;
+
+    public BackupMeters(BackupServices services, Supplier<@Nullable ArchiverStatus> archiver) {
+        this.services = services;
+        this.archiver = archiver;
+    }
+
+    public synchronized void bind(MeterRegistry registry) {
+        gauges = new BackupGauges(registry);
+    }
+
+    /// The first scrape that finds a repository starts the thread that accesses etcd.
+    public synchronized void refresh() {
+        BackupSettings settings = services.settings();
+        boolean isConfigured = settings.repository() != null;
+        if (isConfigured && !hasThread) {
+            hasThread = true;
+            services.context().threads().repeat("metrics", POLL_INTERVAL, this::syncRecords);
+        }
+        Objects.requireNonNull(gauges)
+                .update(
+                        isConfigured,
+                        isConfigured && services.isPrimaryLeader() ? state(settings) : null);
+    }
+
+    private BackupGauges.LeaderState state(BackupSettings settings) {
+        MonitoredRecords.StoredRecords stored = records.stored();
+        CatalogSummary summary = stored == null ? null : stored.summary();
+        String location = Objects.requireNonNull(settings.repository()).location();
+        CatalogSummary catalog =
+                CatalogSummary.newer(
+                        ownSummary(settings),
+                        summary != null && summary.repository().equals(location) ? summary : null);
+        ProofResult proof = stored == null ? null : stored.proof();
+        return new BackupGauges.LeaderState(
+                isReadable(),
+                catalog,
+                archiver.get(),
+                proof,
+                stored == null
+                        ? null
+                        : BackupFindings.proofDueAt(
+                                ProofSettings.of(services.clusterConfig()).interval(),
+                                proof,
+                                catalog == null ? null : catalog.windowStart()));
+    }
+
+    private boolean isReadable() {
+        try {
+            var cached = services.catalogs().get(CATALOG_MAX_AGE, Duration.ZERO);
+            return cached.isCurrent() && cached.problem() == null;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private @Nullable CatalogSummary ownSummary(BackupSettings settings) {
+        CatalogCache.CachedCatalog cached = services.catalogs().latest();
+        Catalog catalog = cached.catalog();
+        Instant readAt = cached.readAt();
+        return catalog == null || readAt == null
+                ? null
+                : CatalogSummary.of(settings, catalog, readAt, services.currentTimeline(catalog));
+    }
+
+    private void syncRecords() throws BackupException {
+        Monotonic now = services.context().clock().now();
+        if (!services.isPrimaryLeader()) {
+            records.forget();
+        } else if (records.isDue(now)) {
+            BackupSettings settings = services.settings();
+            if (settings.repository() != null) {
+                records.sync(services.records(), now, ownSummary(settings));
+            }
+        }
+    }
 }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.features.backup.monitoring;
+
+import org.jspecify.annotations.NullMarked;
