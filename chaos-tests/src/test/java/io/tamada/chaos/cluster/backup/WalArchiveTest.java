@@ -56,6 +56,8 @@ class WalArchiveTest {
         awaitEvents(second, "archive_failing", 1);
         awaitProblem(second, "archive.info");
         Files.move(unmounted, repository);
+        // Without a new segment, PostgreSQL would retry only after a minute.
+        writeSegments(second, 1);
         awaitEvents(second, "archive_recovered", 1);
         assertComplete(second, unarchived);
 
@@ -108,7 +110,7 @@ class WalArchiveTest {
 
     @Test
     @Thorough
-    void theArchiveSurvivesTwoFailoversWhileTheRepositoryIsDown() throws Exception {
+    void theArchiveIsRepairedAfterTwoFailoversAndAfterARestartOfTheAgent() throws Exception {
         TestNode first = start(3);
         Path unmounted = Files.move(repository, repository.resolveSibling("unmounted"));
         List<String> unarchived = new ArrayList<>(writeSegments(first, 5));
@@ -121,9 +123,38 @@ class WalArchiveTest {
         TestNode third = cluster.awaitPrimaryOtherThan(second, TIMEOUT);
         awaitEvents(third, "archive_failing", 1);
         Files.move(unmounted, repository);
+        writeSegments(third, 1);
         awaitEvents(third, "archive_recovered", 1);
         unarchived.add("00000003.history");
         assertComplete(third, unarchived);
+
+        // An agent that starts fills the gap that it can fill, and reports the other one once.
+        Sql.execute(third.postgresPort(), "CHECKPOINT");
+        String present = writeSegments(third, 2).getFirst();
+        awaitTrue(
+                third, "SELECT last_archived_wal > '%s' FROM pg_stat_archiver".formatted(present));
+        assertThat(third.dataDirectory().resolve("pg_wal/" + unarchived.get(1))).doesNotExist();
+        Files.delete(archivedFile(unarchived.get(1)));
+        Files.delete(archivedFile(present));
+        Files.delete(archivedFile("00000002.history"));
+        restartAgent(third);
+        awaitEvents(third, "archive_gap", 1);
+        assertThat(archived()).contains(present, "00000002.history");
+        awaitEvents(third, "backup_completed", 2);
+        restartAgent(third);
+        Await.until(
+                "the repair after the restart",
+                TIMEOUT,
+                () -> archiver(third).has("archived_lsn"),
+                () -> archiver(third).toString());
+        cluster.tamada("backup", "create");
+        assertThat(overview(third).path("gaps")).hasSize(1);
+        assertThat(events(third, "archive_gap")).isOne();
+    }
+
+    private static void restartAgent(TestNode node) {
+        node.killAgent();
+        node.start();
     }
 
     /// Returns the leader of a cluster that has one backup, and keeps as little WAL as possible.
@@ -189,10 +220,7 @@ class WalArchiveTest {
 
     /// Replaces the file that pgBackRest reads first with a named pipe, so that it blocks.
     private AutoCloseable freezeRepository() throws IOException {
-        Path info;
-        try (Stream<Path> files = Files.walk(repository)) {
-            info = files.filter(it -> it.endsWith("archive.info")).findFirst().orElseThrow();
-        }
+        Path info = archivedFile("archive.info");
         Path saved = Files.move(info, repository.resolveSibling("archive.info"));
         Path pipe = repository.resolve("pipe");
         Launched.run(
@@ -208,11 +236,20 @@ class WalArchiveTest {
         };
     }
 
+    private Path archivedFile(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(repository.resolve("archive"))) {
+            return files.filter(it -> withoutChecksum(it).equals(name)).findFirst().orElseThrow();
+        }
+    }
+
+    private static String withoutChecksum(Path file) {
+        return String.valueOf(file.getFileName()).replaceFirst("-.*", "");
+    }
+
     /// Returns the names of the archived files, without their checksums.
     private List<String> archived() throws IOException {
         try (Stream<Path> files = Files.walk(repository.resolve("archive"))) {
-            return files.map(it -> String.valueOf(it.getFileName()).replaceFirst("-.*", ""))
-                    .toList();
+            return files.map(WalArchiveTest::withoutChecksum).toList();
         }
     }
 
