@@ -11,6 +11,7 @@ import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
+import io.tamada.chaos.cluster.TestSignal;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -152,20 +153,58 @@ class WalArchiveTest {
         assertThat(events(third, "archive_gap")).isOne();
     }
 
+    @Test
+    @Thorough
+    void aFailingS3StoreIsReportedWithoutSecrets() throws Exception {
+        BackedUpCluster backedUp = BackedUpCluster.start(CLUSTERS, plan(1)).withS3();
+        repository = backedUp.files();
+        TestNode node = backedUp.primary();
+        Path state = Path.of(node.dataDirectory() + ".tamada");
+        Path config = state.resolve("backup/pgbackrest.conf");
+        String valid = Files.readString(config);
+        Files.writeString(config, valid.replace(TestS3.SECRET, "revoked"));
+        List<String> segments = new ArrayList<>(writeSegments(node, 1));
+        awaitProblem(node, "403");
+        awaitEvents(node, "archive_failing", 1);
+        assertThat(archiver(node) + backedUp.events() + node.agent().output())
+                .doesNotContain(TestS3.KEY, BackedUpCluster.PASSPHRASE);
+        assertThat(Files.readString(state.resolve("postgres.log")))
+                .contains("403")
+                .doesNotContain(TestS3.KEY, "***");
+        Files.writeString(config, valid);
+        segments.addAll(writeSegments(node, 1));
+        awaitEvents(node, "archive_recovered", 1);
+
+        backedUp.s3().process().signal(TestSignal.STOP);
+        try {
+            segments.addAll(writeSegments(node, 2));
+            awaitProblem(node, "has not archived a file");
+            awaitEvents(node, "archive_failing", 2);
+            assertThat(archiver(node).path("pending_segments").asInt()).isGreaterThanOrEqualTo(2);
+        } finally {
+            backedUp.s3().process().signal(TestSignal.CONT);
+        }
+        awaitEvents(node, "archive_recovered", 2);
+        assertThat(archived()).containsAll(segments);
+        assertThat(events(node, "archive_gap")).isZero();
+    }
+
     private static void restartAgent(TestNode node) {
         node.killAgent();
         node.start();
     }
 
-    /// Returns the leader of a cluster that has one backup, and keeps as little WAL as possible.
+    /// The members keep as little WAL as possible.
+    private static ClusterPlan plan(int nodes) {
+        return BackedUpCluster.plan(nodes)
+                .withParameter("wal_keep_size", "16MB")
+                .withDcs("member_slots_ttl", "0")
+                .withDcs("tamada", "{backup: {proof_interval: 0, archive_alert_delay: 3s}}");
+    }
+
+    /// Returns the leader of a cluster that has one backup.
     private TestNode start(int nodes) {
-        ClusterPlan plan =
-                BackedUpCluster.plan(nodes)
-                        .withParameter("wal_keep_size", "16MB")
-                        .withDcs("member_slots_ttl", "0")
-                        .withDcs(
-                                "tamada", "{backup: {proof_interval: 0, archive_alert_delay: 3s}}");
-        BackedUpCluster backedUp = BackedUpCluster.start(CLUSTERS, plan).withDirectory();
+        BackedUpCluster backedUp = BackedUpCluster.start(CLUSTERS, plan(nodes)).withDirectory();
         cluster = backedUp.cluster();
         repository = backedUp.files();
         awaitOnAll("SELECT " + SLOT + " IS NOT NULL");
