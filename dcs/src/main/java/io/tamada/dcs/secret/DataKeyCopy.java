@@ -46,7 +46,8 @@ record DataKeyCopy(String key, String secretCheck, String wrappingCheck) {
                         .put("data_key", key)
                         .put("secret_check", secretCheck)
                         .put("wrapping_check", wrappingCheck);
-        // Several threads of an agent use the store, and they would share the temporary file.
+        // Several threads of an agent use the secret store, and they would share the temporary
+        // file.
         synchronized (DataKeyCopy.class) {
             DurableFiles.replace(file, json + "\n");
         }

@@ -77,7 +77,7 @@ public final class SecretStore {
         this.iterations = iterations;
     }
 
-    /// Returns null if the store has no secret with this name.
+    /// Returns null if the secret store has no secret with this name.
     public synchronized @Nullable String get(String name) throws SecretStoreException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredDocument stored = read();
@@ -99,7 +99,7 @@ public final class SecretStore {
         throw contended();
     }
 
-    /// Adds or replaces a secret. The first secret creates the store.
+    /// Adds or replaces a secret. The first secret creates the secret store.
     public synchronized void put(String name, String value) throws SecretStoreException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredDocument stored = read();
@@ -190,7 +190,7 @@ public final class SecretStore {
         throw unwrapped != null
                 ? damaged()
                 : new SecretStoreException(
-                        "The secret store cannot be decrypted. This node's cluster secret differs from the one with which the store was written, or the etcd key %s is damaged. Give every node the same secret."
+                        "The secret store cannot be decrypted. This node's cluster secret differs from the one with which the secret store was written, or the etcd key %s is damaged. Give every node the same secret."
                                 .formatted(key.text()));
     }
 

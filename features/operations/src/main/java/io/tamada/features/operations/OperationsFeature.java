@@ -17,6 +17,7 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.runner.OperationDispatcher;
 import io.tamada.features.operations.store.OperationStore;
 import io.tamada.features.operations.store.OperationStoreException;
+import io.tamada.features.operations.store.StoredOperation;
 import io.tamada.rest.api.ProblemException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -104,6 +105,33 @@ public final class OperationsFeature implements Feature {
     public String submit(String kindName, JsonNode parameters, String actor) {
         try {
             return startOperation(kindName, parameters, actor).id();
+        } catch (OperationStoreException failure) {
+            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /// Returns an operation for another feature, or null if there is none with this ID.
+    ///
+    /// @throws ProblemException if etcd is unreachable.
+    public @Nullable DurableOperation find(String id) {
+        try {
+            StoredOperation stored = store().find(id);
+            return stored == null ? null : stored.operation();
+        } catch (OperationStoreException failure) {
+            throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /// Returns the ID of the active operation that holds the lock, or null if none does.
+    ///
+    /// @throws ProblemException if etcd is unreachable.
+    public @Nullable String lockHolder(String lock) {
+        try {
+            return store().active().stream()
+                    .filter(stored -> stored.locks().contains(lock))
+                    .map(StoredOperation::id)
+                    .findFirst()
+                    .orElse(null);
         } catch (OperationStoreException failure) {
             throw ProblemException.unavailable(String.valueOf(failure.getMessage()));
         }

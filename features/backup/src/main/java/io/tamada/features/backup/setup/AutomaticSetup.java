@@ -13,14 +13,14 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import io.tamada.features.operations.OperationsFeature;
+import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
-import io.tamada.features.operations.store.OperationStore;
-import io.tamada.features.operations.store.OperationStoreException;
-import io.tamada.features.operations.store.StoredOperation;
+import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,16 +138,14 @@ public final class AutomaticSetup {
             for (Member member : services.view().members()) {
                 members.add(services.query(member, MemberReadiness.PATH, MemberReadiness.class));
             }
-            for (StoredOperation active : operations().active()) {
-                if (active.locks().contains(BackupServices.BACKUP_LOCK)) {
-                    return "Operation %s is still active.".formatted(active.id());
-                }
-            }
-            return initial.obstacle(members);
+            String active = operations().lockHolder(BackupServices.BACKUP_LOCK);
+            return active == null
+                    ? initial.obstacle(members)
+                    : "Operation %s is still active.".formatted(active);
         } catch (BackupException failure) {
             return failure.reason();
-        } catch (OperationStoreException failure) {
-            return "A request to etcd has failed: " + failure.getMessage();
+        } catch (ProblemException failure) {
+            return "A request to etcd has failed: " + failure.problem().detail();
         }
     }
 
@@ -157,7 +155,7 @@ public final class AutomaticSetup {
         }
         try {
             SecretStore store = SecretStores.ofAgent(services.context());
-            String name = ENTRY_PREFIX + OperationStore.newId();
+            String name = ENTRY_PREFIX + UUID.randomUUID();
             store.removeIf(other -> other.startsWith(ENTRY_PREFIX));
             store.put(name, initial.secrets().encode());
             return initial.repository().withCredentials(name);
@@ -171,18 +169,18 @@ public final class AutomaticSetup {
     private void awaitSuccess(String id) throws BackupException, InterruptedException {
         while (true) {
             Thread.sleep(POLL_INTERVAL);
-            StoredOperation stored;
+            DurableOperation stored;
             try {
                 stored = operations().find(id);
-            } catch (OperationStoreException _) {
+            } catch (ProblemException _) {
                 continue;
             }
             if (stored == null) {
                 throw new BackupException("The record of operation %s is gone.".formatted(id));
-            } else if (stored.operation().state() == OperationState.SUCCEEDED) {
+            } else if (stored.state() == OperationState.SUCCEEDED) {
                 return;
-            } else if (!stored.isActive()) {
-                throw new BackupException(stored.operation().result());
+            } else if (stored.state().isFinished()) {
+                throw new BackupException(stored.result());
             }
         }
     }
@@ -195,8 +193,8 @@ public final class AutomaticSetup {
         }
     }
 
-    private OperationStore operations() {
-        return services.context().features().get(OperationsFeature.class).store();
+    private OperationsFeature operations() {
+        return services.context().features().get(OperationsFeature.class);
     }
 
     private Monotonic now() {
