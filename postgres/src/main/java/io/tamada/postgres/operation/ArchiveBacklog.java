@@ -43,6 +43,11 @@ public final class ArchiveBacklog {
     /// This is shorter than the time after which a task counts as stalled.
     static final Duration SEGMENT_TIMEOUT = Duration.ofMinutes(2);
 
+    /// How long the whole backlog may delay a rewind if Tamada manages the archive. Commits in
+    /// strict synchronous mode may be waiting for this member, and the new leader archives all WAL
+    /// that it has received.
+    private static final Duration MANAGED_BACKLOG_TIMEOUT = Duration.ofSeconds(10);
+
     /// Waits for the user's command.
     interface CommandWaiter {
         Tool.ToolResult finish(Tool started) throws IOException, InterruptedException;
@@ -68,13 +73,23 @@ public final class ArchiveBacklog {
             warnIfLeftByLibrary(segments);
             return;
         }
+        boolean isManaged =
+                command.equals(
+                        ManagedArchiveCommand.resolve(
+                                ManagedArchiveCommand.ARCHIVE,
+                                instance.settings().stateDirectory()));
+        long endNanos = System.nanoTime() + MANAGED_BACKLOG_TIMEOUT.toNanos();
         for (String segment : segments) {
             if (operation.isCancelled()) {
                 return;
             }
             operation.progress("archiving " + segment);
+            Duration timeout =
+                    isManaged ? Duration.ofNanos(endNanos - System.nanoTime()) : SEGMENT_TIMEOUT;
             String failure =
-                    archive(command, segment, tool -> operation.finish(tool, SEGMENT_TIMEOUT));
+                    timeout.isNegative()
+                            ? "the repository is too slow"
+                            : archive(command, segment, tool -> operation.finish(tool, timeout));
             if (failure != null) {
                 LOG.warn(
                         "{} of {} WAL files that the former primary left remain unarchived; {}",
