@@ -19,12 +19,13 @@ final class Compose implements AutoCloseable {
 
     private final Path directory =
             Objects.requireNonNull(AgentProgram.launcher().getParent()).resolve("compose");
-    private final String file;
+    private final List<String> files;
     private final int writes = Ports.free();
     private final int reads = Ports.free();
 
-    Compose(String file) {
-        this.file = file;
+    /// @param files a compose file, and any files that override it.
+    Compose(String... files) {
+        this.files = List.of(files);
     }
 
     /// Where a proxy takes writes, if the file lets that be chosen.
@@ -50,9 +51,8 @@ final class Compose implements AutoCloseable {
                                 "docker",
                                 "compose",
                                 "-p",
-                                "tamadatest",
-                                "-f",
-                                file));
+                                "tamadatest"));
+        files.forEach(file -> line.addAll(List.of("-f", file)));
         line.addAll(List.of(arguments));
         return Launched.run(Launched.As.CALLER, directory, TIMEOUT, line);
     }

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,10 +23,49 @@ class ShippedTest {
 
     @Test
     void threeNodesOutliveTheDeathOfTheirFirstLeader() throws Exception {
-        try (Compose compose = new Compose("three-node.yaml")) {
+        try (Compose compose = new Compose("three-node.yaml", "backup.yaml")) {
             compose.run("up", "--no-build", "--detach");
             outlivesItsLeader(compose, List.of("node1", "node2", "node3"), compose.writes());
+            restoresItsBackup(compose);
         }
+    }
+
+    /// This is the only test of pgBackRest 2.55 with PostgreSQL 17, the versions in the image.
+    private static void restoresItsBackup(Compose compose) {
+        Supplier<String> status = () -> Compose.peek(() -> shell(compose, "tamada backup status"));
+        Await.until(
+                "the first backup",
+                TIMEOUT,
+                () -> status.get().contains("Restorable:  from"),
+                () -> status.get() + compose.logs());
+        assertThat(shell(compose, "postgres --version; pgbackrest version"))
+                .contains("(PostgreSQL) 17.", "pgBackRest 2.55");
+        assertThat(
+                        shell(
+                                compose,
+                                """
+                                url=$(tamada restore --to-dir /tmp/rescue | sed -n 's/^URL: //p')
+                                psql -Atc "SELECT 'newest: ' || max(n) FROM kept" "${url:?}"
+                                tamada restore --to-dir /tmp/rescue --remove
+                                """))
+                .contains("newest: 43");
+        // The leader starts a test restore of its own after the first backup.
+        String verified =
+                Await.value(
+                        "a test restore that does not conflict with another operation",
+                        TIMEOUT,
+                        () -> {
+                            String output =
+                                    Compose.peek(() -> shell(compose, "tamada backup verify"));
+                            return output.contains("is still active")
+                                    ? new Await.Seen.NotYet<>(output)
+                                    : new Await.Seen.Yes<>(output);
+                        });
+        assertThat(verified).doesNotStartWith("error: ").contains("has succeeded");
+    }
+
+    private static String shell(Compose compose, String script) {
+        return compose.inside("node1", "sh", "-ec", script);
     }
 
     @Test
