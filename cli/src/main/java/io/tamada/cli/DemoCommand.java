@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  tamada demo",
             "  tamada demo --nodes 3 --for 60s --kill-every 20s",
+            "  tamada demo --backups",
             "  tamada demo --resize 5"
         })
 final class DemoCommand implements Callable<Integer> {
@@ -55,6 +56,13 @@ final class DemoCommand implements Callable<Integer> {
             names = "--pooling",
             description = "Run PgBouncer on every node, and write through it. Default: off.")
     private boolean pooling;
+
+    @Option(
+            names = "--backups",
+            description =
+                    "Take backups with pgBackRest. The key d then drops a table and restores it."
+                            + " Without a terminal, the demo does so once by itself. Default: off.")
+    private boolean backups;
 
     @Option(
             names = "--for",
@@ -115,7 +123,8 @@ final class DemoCommand implements Callable<Integer> {
                         reviveAfter,
                         agentCommand,
                         postgresBin,
-                        pooling));
+                        pooling,
+                        backups));
     }
 
     private void check(String option, int count) {

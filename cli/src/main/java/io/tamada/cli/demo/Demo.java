@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The entry point of `tamada demo`. The exit code is 1 if something failed or the cluster was not
@@ -36,7 +37,8 @@ public final class Demo {
             Duration reviveAfter,
             @Nullable String agentCommand,
             @Nullable Path postgresBin,
-            boolean pooling) {}
+            boolean pooling,
+            boolean backups) {}
 
     public static boolean hasServer(Path directory) {
         return DemoBinaries.holdsServer(directory);
@@ -95,6 +97,9 @@ public final class Demo {
         } catch (IOException missing) {
             throw new DemoFailure(String.valueOf(missing.getMessage()), missing);
         }
+        if (options.backups()) {
+            var _ = DemoBinaries.pgBackRest();
+        }
         String other = options.agentCommand();
         Path binDirectory = options.postgresBin();
         return new DemoSettings(
@@ -106,15 +111,20 @@ public final class Demo {
                 other == null ? ownAgent() : List.of(other.strip().split("\\s+")),
                 other == null ? AgentAccount.AS_STARTED : AgentAccount.UNPRIVILEGED,
                 binDirectory == null ? DemoBinaries.postgres() : binDirectory,
-                options.pooling());
+                options.pooling(),
+                options.backups());
     }
 
-    /// Returns the command for `tamada agent`. It uses the launcher that started this process or,
-    /// without one, the Java command line of this process up to and including the main class.
     private static List<String> ownAgent() throws DemoFailure {
+        return Stream.concat(ownProgram().stream(), Stream.of("agent")).toList();
+    }
+
+    /// Returns the command for `tamada`. It uses the launcher that started this process or,
+    /// without one, the Java command line of this process up to and including the main class.
+    static List<String> ownProgram() throws DemoFailure {
         String launcher = System.getProperty(LAUNCHER);
         if (launcher != null) {
-            return List.of(launcher, "agent");
+            return List.of(launcher);
         }
         ProcessHandle.Info self = ProcessHandle.current().info();
         List<String> arguments = List.of(self.arguments().orElse(new String[0]));
@@ -127,7 +137,6 @@ public final class Demo {
         var command = new ArrayList<String>();
         command.add(self.command().get());
         command.addAll(arguments.subList(0, ours));
-        command.add("agent");
         return command;
     }
 }

@@ -29,6 +29,10 @@ final class DemoBinaries {
         return binary("haproxy", "apt-get install haproxy");
     }
 
+    static Path pgBackRest() throws DemoFailure {
+        return binary("pgbackrest", "apt-get install pgbackrest");
+    }
+
     /// Returns the binary directory of the newest installed PostgreSQL server.
     static Path postgres() throws DemoFailure {
         var found = new ArrayList<InstalledVersion>();

@@ -18,6 +18,9 @@ final class DemoCluster {
 
     static final String SCOPE = "demo";
 
+    /// The backup repository, below the directory of the demo.
+    static final String REPOSITORY = "backups";
+
     /// An agent needs longer to exit because it first stops PostgreSQL, with a checkpoint.
     private static final Duration AGENT_STOP = Duration.ofSeconds(20);
 
@@ -154,6 +157,9 @@ final class DemoCluster {
     void startNodes() throws DemoFailure {
         try {
             directory.file("kill", new KillScript(directory.root()).render());
+            if (settings.backups()) {
+                directory.directory(REPOSITORY);
+            }
             for (DemoNode node : nodes) {
                 createDirectory(node);
             }
@@ -181,7 +187,8 @@ final class DemoCluster {
                                 settings.postgresBin(),
                                 secrets,
                                 settings.pooling(),
-                                poolerPort(node))
+                                poolerPort(node),
+                                settings.backups() ? directory.root().resolve(REPOSITORY) : null)
                         .render());
     }
 

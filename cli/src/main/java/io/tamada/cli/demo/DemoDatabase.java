@@ -6,6 +6,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.OptionalLong;
 import java.util.Properties;
 
@@ -14,6 +16,9 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
 
     /// The name of the writer's role and of its database.
     static final String APPLICATION = "demo";
+
+    /// The number of rows that are added to the table `orders` before each drop.
+    static final int NEW_ORDERS = 1000;
 
     private static final String SUPERUSER = "postgres";
 
@@ -48,14 +53,44 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
                 statement.execute("CREATE DATABASE demo OWNER demo");
             }
         }
-        try (Connection connection =
-                        DriverManager.getConnection(
-                                url(writePort, APPLICATION) + timeout(),
-                                login(APPLICATION, secrets.application()));
+        try (Connection connection = asApplication();
                 Statement statement = connection.createStatement()) {
             statement.execute(
                     "CREATE TABLE IF NOT EXISTS writes ("
                             + "number bigint PRIMARY KEY, at timestamptz NOT NULL DEFAULT now())");
+        }
+    }
+
+    /// The state of the table `orders` just before it was dropped.
+    record DroppedTable(long rows, Instant before) {}
+
+    /// Adds rows that no backup contains, so that they can only come from the WAL archive.
+    DroppedTable addOrdersAndDropThem() throws SQLException {
+        try (Connection connection = asApplication();
+                Statement statement = connection.createStatement()) {
+            statement.execute(
+                    "CREATE TABLE IF NOT EXISTS orders (id serial PRIMARY KEY, cents int)");
+            statement.execute(
+                    "INSERT INTO orders (cents) SELECT random() * 10000 FROM generate_series(1, %d)"
+                            .formatted(NEW_ORDERS));
+            DroppedTable table;
+            try (ResultSet row = statement.executeQuery("SELECT count(*), now() FROM orders")) {
+                row.next();
+                table =
+                        new DroppedTable(
+                                row.getLong(1), row.getObject(2, OffsetDateTime.class).toInstant());
+            }
+            statement.execute("DROP TABLE orders");
+            return table;
+        }
+    }
+
+    long countOrders() throws SQLException {
+        try (Connection connection = asApplication();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT count(*) FROM orders")) {
+            row.next();
+            return row.getLong(1);
         }
     }
 
@@ -104,6 +139,11 @@ record DemoDatabase(int writePort, DemoSecrets secrets) {
             return new DemoLedger.StoredRows(
                     rows, result.wasNull() ? OptionalLong.empty() : OptionalLong.of(highest));
         }
+    }
+
+    private Connection asApplication() throws SQLException {
+        return DriverManager.getConnection(
+                url(writePort, APPLICATION) + timeout(), login(APPLICATION, secrets.application()));
     }
 
     private Connection asSuperuser(int port, String database) throws SQLException {

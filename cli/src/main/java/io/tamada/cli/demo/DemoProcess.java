@@ -52,6 +52,7 @@ final class DemoProcess {
 
     private static boolean belongsToOtherClusters(String variable) {
         return variable.startsWith("PATRONI_")
+                || variable.startsWith("TAMADA_BACKUP_")
                 || variable.startsWith("ETCD_")
                 || variable.startsWith("PG");
     }

@@ -40,6 +40,8 @@ final class DemoRun {
     private final DemoCluster cluster;
     private final DemoDatabase database;
     private final DemoWriter writer;
+    private final DemoBackups backups;
+    private final TableRescue rescue;
     private final CountDownLatch done = new CountDownLatch(1);
     private volatile boolean stopping;
 
@@ -71,6 +73,8 @@ final class DemoRun {
         this.writer =
                 new DemoWriter(
                         settings.pooling() ? ports.pooled() : ports.write(), cluster.secrets());
+        this.backups = new DemoBackups(ports.rest());
+        this.rescue = new TableRescue(settings, directory, database, backups, screen);
     }
 
     static DemoRun prepare(DemoSettings settings, Screen screen, Keyboard keyboard)
@@ -141,6 +145,12 @@ final class DemoRun {
         introduce(Duration.ofNanos(System.nanoTime() - started));
         writer.start();
         writing = true;
+        if (settings.backups()) {
+            backups.start();
+            if (!keyboard.isThere()) {
+                rescue.start(leader);
+            }
+        }
         return watch();
     }
 
@@ -151,7 +161,7 @@ final class DemoRun {
         long lastKill = start;
         while (!stopping && !screen.isClosed()) {
             long now = System.nanoTime();
-            if (runFor != null && now - start >= runFor.toNanos()) {
+            if (runFor != null && now - start >= runFor.toNanos() && !rescue.isRunning()) {
                 return finish();
             }
             Keyboard.DemoKey key = keyboard.next(REDRAW);
@@ -160,6 +170,9 @@ final class DemoRun {
             }
             if (key == Keyboard.DemoKey.KILL) {
                 killLeader();
+            }
+            if (key == Keyboard.DemoKey.DROP && settings.backups()) {
+                rescue.start(leader);
             }
             boolean early = runFor == null || now - start < runFor.minus(LAST_KILL).toNanos();
             if (killEvery != null && early && now - lastKill >= killEvery.toNanos()) {
@@ -197,7 +210,10 @@ final class DemoRun {
                         : ("The cluster is NOT healthy: expected one primary and %d streaming"
                                         + " standby(s).")
                                 .formatted(cluster.nodes().size() - 1));
-        return streaming && sound ? HEALTHY : BROKEN;
+        if (settings.backups()) {
+            screen.print(backups.describe());
+        }
+        return streaming && sound && !rescue.hasFailed() ? HEALTHY : BROKEN;
     }
 
     private void resize(int count) throws DemoFailure {
@@ -328,10 +344,16 @@ final class DemoRun {
         if (writing) {
             String status = writer.status().describe();
             block.add(status);
+            if (settings.backups()) {
+                block.add(backups.describe());
+            }
             if (keyboard.isThere()) {
                 block.add(
                         "  k kill the leader   r restart killed nodes   + add a node   -"
                                 + " remove a node   q quit");
+                if (settings.backups()) {
+                    block.add("  d drop a table, and restore it from the backups");
+                }
             }
             if (System.nanoTime() - remarkedNanos >= REMARK.toNanos()) {
                 remarkedNanos = System.nanoTime();
@@ -406,6 +428,13 @@ final class DemoRun {
                         "")) {
             screen.print(line);
         }
+        if (settings.backups()) {
+            screen.print(
+                    "The backups are in %s. To see them: tamada -c %s backup status"
+                            .formatted(
+                                    directory.root().resolve(DemoCluster.REPOSITORY),
+                                    directory.root().resolve("node1.yml")));
+        }
         if (settings.pooling()) {
             screen.print(
                     "The writer connects through PgBouncer: psql %s%d/demo; read-only port %d"
@@ -445,6 +474,8 @@ final class DemoRun {
         screen.print("Stopping everything.");
         try {
             writer.close();
+            backups.close();
+            rescue.close();
             if (poll != null) {
                 poll.close();
             }

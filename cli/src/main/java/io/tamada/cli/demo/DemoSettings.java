@@ -23,7 +23,8 @@ record DemoSettings(
         List<String> agentCommand,
         AgentAccount agentAccount,
         Path postgresBin,
-        boolean pooling) {
+        boolean pooling,
+        boolean backups) {
 
     DemoSettings {
         agentCommand = List.copyOf(agentCommand);

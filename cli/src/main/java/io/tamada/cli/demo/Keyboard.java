@@ -17,6 +17,7 @@ final class Keyboard implements AutoCloseable {
         REVIVE,
         MORE,
         FEWER,
+        DROP,
         QUIT
     }
 
@@ -63,6 +64,7 @@ final class Keyboard implements AutoCloseable {
                             case 'r' -> DemoKey.REVIVE;
                             case '+' -> DemoKey.MORE;
                             case '-' -> DemoKey.FEWER;
+                            case 'd' -> DemoKey.DROP;
                             case 'q' -> DemoKey.QUIT;
                             default -> null;
                         };

@@ -2,6 +2,7 @@ package io.tamada.cli.demo;
 
 import io.tamada.config.NewCluster;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// Renders the configuration of one demo node as a Patroni YAML file with explanatory comments.
 record NodeYaml(
@@ -14,7 +15,8 @@ record NodeYaml(
         Path postgresBin,
         DemoSecrets secrets,
         boolean pooling,
-        int poolerPort) {
+        int poolerPort,
+        @Nullable Path repository) {
 
     String render() {
         NewCluster times =
@@ -38,7 +40,7 @@ record NodeYaml(
 
         # This node's poolers use this port (read-write) and the next one (read-only).
         tamada:
-          pooler: {port: %15$d}
+          pooler: {port: %15$d}%16$s
 
         bootstrap:
           # Read once, by the node that creates the cluster, and then stored in etcd.
@@ -69,6 +71,9 @@ record NodeYaml(
                 max_replication_slots: 10
                 max_connections: 50
                 wal_keep_size: 64MB
+                # WAL is discarded until backups are set up, which then needs no restart.
+                archive_mode: "on"
+                archive_command: "true"
           # The initdb options for the first node. The other nodes are cloned from it.
           initdb:
             - encoding: UTF8
@@ -119,6 +124,14 @@ record NodeYaml(
                         times.loopWait(),
                         times.retryTimeout(),
                         pooling,
-                        poolerPort);
+                        poolerPort,
+                        backupSection());
+    }
+
+    private String backupSection() {
+        return repository == null
+                ? ""
+                : "\n  # The leader sets up backups to this directory, which all nodes share."
+                        + "\n  backup: {initial: {repository: %s}}".formatted(repository);
     }
 }

@@ -92,6 +92,7 @@ final class DemoRunTest {
                         List.of("sh", script.toString()),
                         DemoSettings.AgentAccount.AS_STARTED,
                         DemoBinaries.postgres(),
+                        false,
                         false);
         var screen = new Screen.Plain(new PrintStream(written, true, StandardCharsets.UTF_8));
         return DemoRun.prepare(settings, screen, Keyboard.none());

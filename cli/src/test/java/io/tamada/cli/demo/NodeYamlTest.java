@@ -39,6 +39,8 @@ final class NodeYamlTest {
                         "use_pg_rewind: true",
                         "maximum_lag_on_failover: 1048576",
                         "wal_log_hints: \"on\"",
+                        "archive_mode: \"on\"",
+                        "repository: /tmp/tamada-demo-1/backups",
                         "- data-checksums",
                         "- encoding: UTF8",
                         "scram-sha-256",
@@ -66,7 +68,8 @@ final class NodeYamlTest {
                         Path.of("/usr/lib/postgresql/15/bin"),
                         new DemoSecrets("secret1", "secret2", "secret3", "secret4"),
                         false,
-                        6442)
+                        6442,
+                        Path.of("/tmp/tamada-demo-1/backups"))
                 .render();
     }
 }
