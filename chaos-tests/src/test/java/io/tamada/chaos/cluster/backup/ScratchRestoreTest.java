@@ -16,10 +16,12 @@ import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -47,13 +49,13 @@ class ScratchRestoreTest {
         sql(node, "INSERT INTO orders VALUES ('second')");
         String lsn = value(node, "SELECT pg_current_wal_insert_lsn()");
         String segment = value(node, "SELECT pg_walfile_name(pg_switch_wal())");
-        String later = "SELECT clock_timestamp() > '%s'::timestamptz + '1 s'";
-        String stopped = overview(backups).path("window").path(0).path("from").asText();
+        String from = overview(backups).path("window").path(0).path("from").asText();
+        String isLater = "SELECT clock_timestamp() > '%s'::timestamptz".formatted(from);
         Await.until(
                 "the start of the window",
                 BackedUpCluster.TIMEOUT,
-                () -> Sql.peek(node.postgresPort(), later.formatted(stopped)).equals("t"),
-                () -> stopped);
+                () -> Sql.peek(node.postgresPort(), isLater).equals("t"),
+                () -> from);
         sql(node, "INSERT INTO orders VALUES ('third')");
         String time = value(node, "SELECT clock_timestamp()");
         sql(node, "ALTER TABLE orders RENAME TO dropped; CREATE TABLE cards AS TABLE dropped");
@@ -205,6 +207,33 @@ class ScratchRestoreTest {
         assertThat(output).contains("without etcd", "No primary is reachable");
         assertThat(query(backups, output, COUNT)).isEqualTo("2");
         remove(backups, directory);
+    }
+
+    @Test
+    @Thorough
+    void usesTheConfiguredDirectoryAndRecordsTheFailuresOfTheRepository() throws Exception {
+        BackedUpCluster backups =
+                BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1)).withDirectory();
+        TestNode node = backups.primary();
+        Path scratch = backups.cluster().directory().resolve("scratch");
+        node.editConfig(
+                text ->
+                        text.replace(
+                                "tamada: {secret_file",
+                                "tamada: {backup: {proof_directory: %s}, secret_file"
+                                        .formatted(scratch)));
+        node.agent().signal(TestSignal.HUP);
+        backups.succeed("backup", "verify");
+        assertThat(scratch).isEmptyDirectory();
+
+        Path segments =
+                Objects.requireNonNull(find(backups.files(), "/0000000100000000/").getParent());
+        Files.setPosixFilePermissions(segments, PosixFilePermissions.fromString("r-x------"));
+        backups.succeed("edit-config", "--force", "-s", "tamada.backup.proof_timeout=5s");
+        assertProofFails(backups, "The primary has not archived the WAL segment");
+
+        Files.move(backups.files(), backups.files().resolveSibling("unmounted"));
+        assertProofFails(backups, "cannot be read from " + backups.files());
     }
 
     private static Path directory(BackedUpCluster backups, String name) {
