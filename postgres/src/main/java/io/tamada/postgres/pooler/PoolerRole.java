@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public final class PoolerRole {
 
     private InstanceSettings.@Nullable DatabaseRole known;
 
+    /// The start time of the server to which `made` and `known` refer.
+    private @Nullable String serverStart;
+
     public PoolerRole(PooledServer server) {
         this.server = server;
     }
@@ -52,6 +56,13 @@ public final class PoolerRole {
     ///     versions do.
     public void provide(InstanceSettings.DatabaseRole role, boolean everywhere) throws IOException {
         try (Connection session = server.session(null)) {
+            String started = Sessions.one(session, "SELECT pg_postmaster_start_time()");
+            if (!Objects.equals(started, serverStart)) {
+                // A restore may have brought back an earlier password, or removed the functions.
+                serverStart = started;
+                known = null;
+                made.clear();
+            }
             if (!role.equals(known)
                     || Sessions.one(session, "SELECT to_regrole('tamada_pooler')") == null) {
                 RoleProvision.provide(session, role, "NOINHERIT");
