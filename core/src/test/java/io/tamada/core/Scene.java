@@ -9,6 +9,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.FailsafeMembers;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.decision.DcsWriteState;
@@ -100,6 +101,7 @@ public final class Scene {
     private @Nullable Monotonic refusingSince;
     private @Nullable LoginFailure loginFailure;
     private @Nullable MemberName rebuilding;
+    private RestoreBarrier restore = RestoreBarrier.NONE;
     private SyncTransition.UnresolvedWrite pendingSyncWrite = SyncTransition.UnresolvedWrite.NONE;
     private SynchronousMemory synchronous = SynchronousMemory.FRESH;
 
@@ -419,6 +421,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene restore(RestoreBarrier value) {
+        restore = value;
+        return this;
+    }
+
     public Scene rebuilding(@Nullable MemberName value) {
         rebuilding = value;
         return this;
@@ -442,6 +449,7 @@ public final class Scene {
                         .failsafe(failsafe)
                         .claimedTimeline(claimedTimeline)
                         .rebuilding(rebuilding)
+                        .restore(restore)
                         .build();
         return new Observation(
                 Facts.NOW,

@@ -37,6 +37,7 @@ public final class ClusterKeys {
     final Bytes failsafe;
     final Bytes failover;
     final Bytes rebuild;
+    final Bytes restore;
     final Bytes leaders;
     final Bytes configHistory;
     final Bytes nodes;
@@ -74,6 +75,7 @@ public final class ClusterKeys {
         failsafe = key("failsafe");
         failover = key("failover");
         rebuild = key("tamada/rebuild");
+        restore = key("tamada/restore");
         leaders = key("tamada/leaders");
         configHistory = key("tamada/config_history");
         nodes = key(NODES);

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///     it; null when none has.
 /// @param rebuilding the member that replaces its data at the moment, or null.
 /// @param departures the members that have left the cluster permanently.
+/// @param restore the restrictions of an in-place restore.
 @RecordBuilder
 public record ClusterView(
         long revision,
@@ -39,7 +40,8 @@ public record ClusterView(
         FailsafeMembers failsafe,
         @Nullable Timeline claimedTimeline,
         @Nullable MemberName rebuilding,
-        Departures departures)
+        Departures departures,
+        RestoreBarrier restore)
         implements ClusterViewBuilder.With {
 
     public static final ClusterView EMPTY =
@@ -58,7 +60,8 @@ public record ClusterView(
                     FailsafeMembers.NONE,
                     null,
                     null,
-                    Departures.NONE);
+                    Departures.NONE,
+                    RestoreBarrier.NONE);
 
     public ClusterView {
         members = List.copyOf(members);

@@ -17,6 +17,7 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -319,8 +320,13 @@ final class BootstrapRules {
             return awaitsLeader(seen, "the leader's conn_url is invalid: " + leader.connUrl());
         }
         if (halfRewound && RejoinRules.areRewindsExhausted(seen, leader)) {
+            // While the leader is on the timeline of a restore, only that restore requires a
+            // rewind.
+            Timeline restored = view.restore().minimumTimeline();
+            boolean isRolledBack =
+                    restored.isAfter(Timeline.FIRST) && restored.equals(leader.timeline());
             Decision spent =
-                    seen.config().postgres().removeDataDirectoryOnRewindFailure()
+                    isRolledBack || seen.config().postgres().removeDataDirectoryOnRewindFailure()
                             ? ClonePlan.replace(seen, view, leader, RuleId.RECLONE_DIVERGED, "")
                             : RejoinRules.rewindsExhausted(seen);
             if (spent != null) {

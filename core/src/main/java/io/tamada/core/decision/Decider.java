@@ -21,6 +21,8 @@ public final class Decider {
         return switch (Situation.of(seen)) {
             case Situation.ShuttingDown() -> ShutdownRules.decide(seen);
             case Situation.DcsUnreachable() -> DcsOutageRules.decide(seen);
+            case Situation.StoppedForRestore restore ->
+                    RestoreRules.decide(seen, restore.view(), restore.reason());
             case Situation.Paused paused -> MaintenanceRules.decide(seen, paused.view());
             case Situation.TaskRunning underWay -> ServerTaskRules.decide(seen, underWay.task());
             case Situation.DirectoryUnusable unusable ->

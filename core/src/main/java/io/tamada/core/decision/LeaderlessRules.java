@@ -196,6 +196,11 @@ final class LeaderlessRules {
     /// Returns why this member is not eligible even if a request names it as the candidate, or null
     /// if there is no such reason.
     static @Nullable String whyUnfit(Observation seen, ClusterView view) {
+        ServerStatus status = seen.postgres().status();
+        String outdated = status == null ? null : view.restore().whyNotEligible(status.timeline());
+        if (outdated != null) {
+            return outdated;
+        }
         Monotonic barred = seen.memory().raceBarredUntil();
         if (barred != null && seen.now().isBefore(barred)) {
             return "it has just stepped down because it could not start or promote its server";

@@ -704,7 +704,8 @@ final class LeaseHolderRules {
                     && member.walLocation() != null
                     && member.role() == MemberRole.REPLICA
                     && !member.tags().neverLeads()
-                    && member.whyNot() == null) {
+                    && member.whyNot() == null
+                    && !view.restore().excludes(member.timeline())) {
                 fit.add(member.name());
             }
         }

@@ -191,10 +191,15 @@ final class RejoinRules {
         }
         boolean rewindSpent = areRewindsExhausted(seen, source);
         boolean rewindCanHelp = settings.usePgRewind() && check != RewindCheck.FORKED;
+        // The operator who has confirmed a restore has agreed to discard the earlier data.
+        ControlData control = seen.postgres().control();
+        boolean isRolledBack =
+                control != null && leader.view().restore().excludes(control.newestTimeline());
         boolean wipe =
                 rewindCanHelp
-                        ? rewindSpent && settings.removeDataDirectoryOnRewindFailure()
-                        : settings.removeDataDirectoryOnDivergedTimelines();
+                        ? rewindSpent
+                                && (isRolledBack || settings.removeDataDirectoryOnRewindFailure())
+                        : isRolledBack || settings.removeDataDirectoryOnDivergedTimelines();
         if (wipe) {
             Decision pause = rewindSpent ? null : afterFailure(seen, RuleId.RECLONE_DIVERGED);
             return pause != null

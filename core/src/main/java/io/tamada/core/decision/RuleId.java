@@ -226,7 +226,11 @@ public enum RuleId {
     STANDBY_CLUSTER_DEMOTES(
             "Y1340", "the cluster has become a standby cluster; stopping the primary"),
     BOOTSTRAP_FROM_REMOTE(
-            "Y1350", "bootstrapping the standby cluster as a copy of the remote cluster");
+            "Y1350", "bootstrapping the standby cluster as a copy of the remote cluster"),
+
+    // P14: The cluster is being restored in place.
+    RESTORE_STOPS_SERVER("P1410", "the cluster is being restored in place; stopping PostgreSQL"),
+    RESTORE_WAITS("P1420", "the cluster is being restored in place; waiting for the restore");
 
     private final String code;
     private final String message;

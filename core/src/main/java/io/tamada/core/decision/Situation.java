@@ -17,6 +17,8 @@ sealed interface Situation {
 
     record DcsUnreachable() implements Situation {}
 
+    record StoppedForRestore(ClusterView view, String reason) implements Situation {}
+
     record Paused(ClusterView view) implements Situation {}
 
     record TaskRunning(ServerTask.Running task) implements Situation {}
@@ -44,6 +46,10 @@ sealed interface Situation {
         ClusterView view = seen.view();
         if (view == null) {
             return new DcsUnreachable();
+        }
+        String restore = RestoreRules.whyStopped(seen, view);
+        if (restore != null) {
+            return new StoppedForRestore(view, restore);
         }
         // A pause that is known only from the local record does not block the bootstrap of a
         // cluster, for example after pg_upgrade. There would be no way to end that pause.

@@ -46,7 +46,11 @@ final class Ineligibility {
                     ? "its server is running as a primary although another member is the leader"
                     : null;
         }
-        return LeaderRace.whyTooFarBehind(seen.config(), view, status, LeaderRace.LagLimit.BOUNDED);
+        String outdated = view.restore().whyNotEligible(status.timeline());
+        return outdated != null
+                ? outdated
+                : LeaderRace.whyTooFarBehind(
+                        seen.config(), view, status, LeaderRace.LagLimit.BOUNDED);
     }
 
     private static @Nullable String whyBarred(

@@ -19,6 +19,13 @@ public record ControlData(
         @Nullable Lsn minRecoveryPoint,
         @Nullable Timeline minRecoveryTimeline) {
 
+    /// Returns the latest timeline that the control file names.
+    public Timeline newestTimeline() {
+        return minRecoveryTimeline != null && minRecoveryTimeline.isAfter(timeline)
+                ? minRecoveryTimeline
+                : timeline;
+    }
+
     /// Whether this directory was last written by a primary, so that its WAL may have an end of
     /// its own that no other member shares.
     public boolean wasPrimary() {

@@ -23,7 +23,11 @@ public sealed interface DataDirectory {
 
     /// A clone or a rewind was interrupted. The server is never started or elected, and only
     /// another clone or rewind may continue. The marker is stored outside the directory.
-    record Interrupted(String operation) implements DataDirectory {}
+    record Interrupted(String operation) implements DataDirectory {
+
+        /// An in-place restore is replacing the files, and only that restore may continue.
+        public static final Interrupted RESTORE = new Interrupted("restore");
+    }
 
     /// The directory contains a PostgreSQL instance.
     ///

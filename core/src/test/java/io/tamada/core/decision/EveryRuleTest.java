@@ -126,6 +126,9 @@ class EveryRuleTest {
             case REINITIALIZES -> ServerRequestRulesTest.reinitializing(false).process(down());
             case COPY_WITHOUT_LEADER ->
                     sceneOf(RuleId.CLONE_AWAITS_LEADER).config(config().copiesWithoutLeader());
+            case RESTORE_STOPS_SERVER -> Scene.leading().restore(RestoreRulesTest.STOPPED);
+            case RESTORE_WAITS ->
+                    Scene.leaderless().process(down()).restore(RestoreRulesTest.STOPPED);
             case PAUSE_ENDS -> PauseEndRulesTest.over(Scene.leading(), 0);
             case PAUSE_OUTLASTS_ITS_TIME -> PauseEndRulesTest.abandoned();
             case PAUSED_STANDBY_STARTS ->

@@ -8,6 +8,7 @@ import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.FailsafeMembers;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.Member;
@@ -43,6 +44,7 @@ public final class ClusterViewCodec {
     private final DecodeCache<RequestCodec.DecodedRequest<FailoverRequest>> failover;
     private final DecodeCache<SortedMap<String, String>> failsafe;
     private final DecodeCache<Timeline> claimed;
+    private final DecodeCache<RestoreBarrier> restore;
     private Map<String, Decoded> members = new HashMap<>();
 
     private record Decoded(Bytes value, @Nullable Member member) {}
@@ -56,6 +58,7 @@ public final class ClusterViewCodec {
         failover = new DecodeCache<>("failover", RequestCodec::failover, warnings);
         failsafe = new DecodeCache<>("failsafe", RequestCodec::failsafe, warnings);
         claimed = new DecodeCache<>("timeline", ClusterViewCodec::timeline, warnings);
+        restore = new DecodeCache<>("tamada/restore", RestoreBarrierCodec::decode, warnings);
     }
 
     /// @param keys the keys without their common prefix, such as `members/node-a`.
@@ -84,11 +87,29 @@ public final class ClusterViewCodec {
                 .failsafe(failsafe(keys.get("failsafe")))
                 .claimedTimeline(claimed.of(keys.get("timeline")))
                 .rebuilding(rebuilding(keys.get("tamada/rebuild")))
+                .restore(restore(keys))
                 .departures(
                         new Departures(
                                 namesBelow("tamada/departed/", keys),
                                 namesBelow("tamada/removed/", keys)))
                 .build();
+    }
+
+    /// The barrier of another cluster with the same name restricts nothing.
+    private RestoreBarrier restore(Map<String, KeyValue> keys) {
+        KeyValue key = keys.get("tamada/restore");
+        RestoreBarrier stored = restore.of(key);
+        boolean applies =
+                stored != null
+                        && initialization(keys.get("initialize"))
+                                instanceof Initialization.Done(SystemIdentifier system)
+                        && system.equals(stored.system());
+        RestoreBarrier barrier = stored != null && applies ? stored : RestoreBarrier.NONE;
+        return new RestoreBarrier(
+                barrier.system(),
+                barrier.minimumTimeline(),
+                barrier.stoppedBy(),
+                key == null ? 0 : key.modRevision());
     }
 
     private static SortedSet<String> namesBelow(String prefix, Map<String, KeyValue> keys) {

@@ -24,7 +24,8 @@ public final class StateDirectory {
     public enum Mark {
         INITDB,
         CLONE,
-        REWIND;
+        REWIND,
+        RESTORE;
 
         String operation() {
             return name().toLowerCase(java.util.Locale.ROOT);
