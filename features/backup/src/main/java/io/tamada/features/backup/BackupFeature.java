@@ -10,6 +10,7 @@ import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.SecretStoreKeeper;
 import io.tamada.features.backup.archive.ArchiveKeeper;
 import io.tamada.features.backup.create.BackupScheduler;
+import io.tamada.features.backup.inplace.InPlaceRestoreCleaner;
 import io.tamada.features.backup.member.BackupServices;
 import io.tamada.features.backup.member.ReadinessProbe;
 import io.tamada.features.backup.monitoring.BackupMeters;
@@ -86,6 +87,8 @@ final class BackupFeature implements Feature {
         threads.repeat("configure", CONFIGURE_INTERVAL, this::configure);
         threads.repeat("schedule", BackupScheduler.INTERVAL, backups::tick);
         threads.repeat("proof-schedule", ProofScheduler.INTERVAL, proofs::tick);
+        var restores = new InPlaceRestoreCleaner(services);
+        threads.repeat("restore-cleanup", InPlaceRestoreCleaner.INTERVAL, restores::tick);
         archive.start();
     }
 

@@ -2,27 +2,154 @@ package io.tamada.features.backup.inplace;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.member.Member;
+import io.tamada.features.backup.create.BackupRequest;
+import io.tamada.features.backup.create.TakeBackupStep;
 import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.OperationParameters;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
+import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepAction.ExecutionResult;
+import io.tamada.features.operations.model.StepCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
+/// The operation `restore-in-place`, which rolls the whole cluster back.
+///
+/// The leader restores and recovers a copy while the cluster keeps running. Only then are the
+/// servers stopped, and the copy replaces the leader's data. Decision record 19 has the reasons.
 public final class InPlaceRestoreOperation implements OperationKind {
-    public InPlaceRestoreOperation(BackupServices services) {}
 
-    @Override
-    public String name() {
-        return "restore-in-place";
+    public static final String KIND = "restore-in-place";
+
+    private static final Duration SHORT_TIMEOUT = Duration.ofMinutes(2);
+
+    /// Limits each step during which the cluster has no primary.
+    private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(10);
+
+    /// Takes a backup if that is possible. An operation that is past its point of no return repeats
+    /// a failed step forever, so this step is skipped instead.
+    private record OptionalBackup(BackupServices services, StepAction backup)
+            implements StepAction {
+
+        @Override
+        public boolean canRunHere(DurableOperation operation, OperationStep step) {
+            return backup.canRunHere(operation, step) || services.view().leader() == null;
+        }
+
+        @Override
+        public StepCheck check(DurableOperation operation, OperationStep step)
+                throws InterruptedException {
+            if (step.failures() > 0 || !services.isPrimaryLeader()) {
+                return StepCheck.skip(
+                        "No backup was taken. Run tamada backup create. " + step.error());
+            }
+            return backup.check(operation, step);
+        }
+
+        @Override
+        public ExecutionResult execute(DurableOperation operation, OperationStep step)
+                throws InterruptedException {
+            return backup.execute(operation, step);
+        }
+    }
+
+    private final Map<String, StepAction> actions;
+
+    public InPlaceRestoreOperation(BackupServices services) {
+        actions = new HashMap<>(new InPlaceSteps(new AgentRestoreSite(services)).actions());
+        var request = new BackupRequest(false, false, "after an in-place restore");
+        actions.put(
+                TakeBackupStep.ACTION,
+                new OptionalBackup(services, new TakeBackupStep(services, _ -> request)));
+    }
+
+    public static PlanResult plan(InPlaceRestoreRequest request, ClusterView cluster) {
+        String problem = request.problem();
+        String obstacle = InPlaceRules.obstacle(cluster);
+        Member member = InPlaceRules.restoringMember(cluster);
+        if (problem != null) {
+            return new PlanResult.InvalidParameters(problem);
+        } else if (obstacle != null) {
+            return new PlanResult.NotPossible(obstacle);
+        } else if (member == null) {
+            return new PlanResult.NotPossible(
+                    "An in-place restore needs a running primary, so that the present state can be archived. Run tamada why.");
+        }
+        String name = member.name().value();
+        boolean isStranded = InPlaceRules.isStranded(cluster);
+        List<OperationStep> steps = new ArrayList<>();
+        steps.add(OperationStep.of(InPlaceSteps.BEGIN, name, "Check the members", SHORT_TIMEOUT));
+        steps.add(
+                OperationStep.of(
+                        InPlaceSteps.PREPARE,
+                        name,
+                        "Restore a copy on " + name + " and recover it to the target",
+                        PgBackRest.LONG_TIMEOUT));
+        steps.add(OperationStep.of(InPlaceSteps.STOP, name, "Stop all servers", OUTAGE_TIMEOUT));
+        if (!isStranded) {
+            steps.add(
+                    OperationStep.of(
+                            InPlaceSteps.ARCHIVE,
+                            name,
+                            "Verify that the present state is archived",
+                            SHORT_TIMEOUT));
+        }
+        steps.add(
+                OperationStep.of(
+                                InPlaceSteps.SWITCH,
+                                name,
+                                "Switch the cluster to the restored timeline",
+                                SHORT_TIMEOUT)
+                        .withIrreversible(true));
+        steps.add(
+                OperationStep.of(
+                        InPlaceSteps.START,
+                        name,
+                        "Start the restored primary on " + name,
+                        OUTAGE_TIMEOUT));
+        steps.add(
+                OperationStep.of(
+                        InPlaceSteps.REJOIN,
+                        name,
+                        "Rewind or re-clone the standbys",
+                        PgBackRest.LONG_TIMEOUT));
+        steps.add(TakeBackupStep.planned("Take a backup"));
+        return new PlanResult.Planned(
+                steps,
+                Set.of(PlanResult.Planned.SERVERS_LOCK, BackupServices.BACKUP_LOCK),
+                isStranded
+                        ? List.of(
+                                "No running member has the data of the previous restore. Commits since then that are not in the archive will be lost permanently.")
+                        : List.of());
     }
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return new PlanResult.NotPossible("TO BE WRITTEN");
+        return OperationParameters.plan(
+                parameters, InPlaceRestoreRequest.class, request -> plan(request, cluster));
+    }
+
+    @Override
+    public String name() {
+        return KIND;
     }
 
     @Override
     public Map<String, StepAction> actions() {
-        return Map.of();
+        return actions;
+    }
+
+    @Override
+    public String summary(DurableOperation operation) {
+        return InPlaceSteps.summary(operation);
     }
 }

@@ -1,0 +1,302 @@
+package io.tamada.features.backup.inplace;
+
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.decision.RuleId;
+import io.tamada.core.loop.Snapshot;
+import io.tamada.core.member.Member;
+import io.tamada.core.port.ControlStore;
+import io.tamada.core.postgres.ControlData;
+import io.tamada.core.postgres.DataDirectory;
+import io.tamada.core.postgres.ServerTask;
+import io.tamada.core.time.Monotonic;
+import io.tamada.core.wal.Timeline;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.RestoreBarrierStore;
+import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.api.FeatureContext;
+import io.tamada.features.backup.catalog.BackupEntry;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RestorePlanner;
+import io.tamada.features.backup.catalog.WalMarker;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.report.MemberReadiness;
+import io.tamada.features.backup.report.ReadableUnits;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.PgBackRest;
+import io.tamada.postgres.files.StateDirectory;
+import io.tamada.postgres.server.InstanceProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the steps of an in-place restore to this agent's etcd, server and files.
+final class AgentRestoreSite implements RestoreSite {
+
+    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
+
+    /// After an operation was abandoned, [InPlaceRestoreCleaner] can overlap with its last step.
+    private static final Object FILES = new Object();
+
+    private final BackupServices services;
+    private final FeatureContext context;
+    private final PresentWal wal;
+
+    AgentRestoreSite(BackupServices services) {
+        this.services = services;
+        this.context = services.context();
+        this.wal = new PresentWal(services);
+    }
+
+    @Override
+    public String name() {
+        return services.name();
+    }
+
+    @Override
+    public boolean wasPresent(String member) {
+        // An agent that has not read etcd yet knows of no member, not even of itself.
+        ClusterView view = services.view();
+        return view.member(member) != null || view.members().isEmpty();
+    }
+
+    @Override
+    public ClusterView view() throws BackupException {
+        return switch (services.controlStore().read(ETCD_TIMEOUT)) {
+            case ControlStore.ClusterReadResult.Seen seen -> seen.view();
+            case ControlStore.ClusterReadResult.Unreachable(String reason) ->
+                    throw new BackupException("etcd is unreachable: " + reason);
+        };
+    }
+
+    @Override
+    public RestoreBarrierStore barrier() throws BackupException {
+        EtcdConnection etcd = context.etcd();
+        if (etcd == null) {
+            throw new BackupException("The agent is not connected to etcd yet.");
+        }
+        return new RestoreBarrierStore(
+                etcd.kv(),
+                new ClusterKeys(context.settings().namespace(), context.settings().scope()));
+    }
+
+    @Override
+    public @Nullable String obstacle(ClusterView view) {
+        Snapshot snapshot = context.snapshot();
+        ControlData control = snapshot == null ? null : snapshot.postgres().control();
+        if (view.leader() == null
+                && (control == null || !view.restore().excludes(control.newestTimeline()))) {
+            return "The cluster has no primary, but %s may be able to become one. Run tamada why."
+                    .formatted(name());
+        }
+        try {
+            for (Member member : view.members()) {
+                // Every release that has this endpoint also obeys the key tamada/restore.
+                if (!member.name().value().equals(name())) {
+                    var _ = services.query(member, MemberReadiness.PATH, MemberReadiness.class);
+                }
+            }
+            return RestoreDirectory.obstacle(data());
+        } catch (BackupException failure) {
+            return failure.reason();
+        } catch (IOException failure) {
+            return unusable(failure).reason();
+        }
+    }
+
+    /// Returns why the copy of this backup does not fit next to the present data, or null.
+    @Nullable String whyNoSpace(BackupEntry backup) throws BackupException {
+        long needed =
+                backup.databaseBytes()
+                        + backup.databaseBytes() / 10
+                        + 2 * CopyRecovery.RESERVED_BYTES;
+        try {
+            long free = Files.getFileStore(data()).getUsableSpace();
+            return free >= needed
+                    ? null
+                    : "The restored copy needs %s next to the present data, but the data directory of %s has only %s free."
+                            .formatted(
+                                    ReadableUnits.bytes(needed), name(), ReadableUnits.bytes(free));
+        } catch (IOException failure) {
+            throw unusable(failure);
+        }
+    }
+
+    @Override
+    public void prepareCopy(String operation, InPlaceRestoreRequest request, boolean hasPrimary)
+            throws BackupException, InterruptedException {
+        removeFiles(operation);
+        WalMarker marker = hasPrimary ? wal.archiveUpToNow() : null;
+        Catalog catalog = services.catalogs().require(Duration.ofSeconds(5));
+        var choice =
+                switch (RestorePlanner.plan(
+                        catalog,
+                        request.target(),
+                        services.currentTimeline(catalog),
+                        request.timeline(),
+                        marker)) {
+                    case RestorePlanner.RestoreChoice.Reachable reachable -> reachable;
+                    case RestorePlanner.RestoreChoice.Unreachable(String reason) ->
+                            throw new BackupException(reason);
+                };
+        String full = whyNoSpace(choice.backup());
+        if (full != null) {
+            throw new BackupException(full);
+        }
+        ClusterView view = view();
+        Timeline timeline = InPlaceRules.unusedTimeline(view, catalog);
+        InPlaceSteps.require(barrier().claimTimeline(view, timeline));
+        RestoreDirectory directory = directory(operation);
+        PgBackRest own = services.pgBackRest();
+        PgBackRest pgBackRest =
+                PgBackRest.configure(
+                        own.program(),
+                        own.config().withDataDirectory(directory.copy()),
+                        services.localRepository().directory().resolve("in-place"));
+        var recovery =
+                new CopyRecovery(
+                        context.server().settings(),
+                        services.clusterConfig(),
+                        directory,
+                        pgBackRest);
+        try {
+            directory.create();
+            directory.recordReady(
+                    recovery.run(
+                            choice.plan(), timeline, catalog, services.settings().processes()));
+        } catch (IOException failure) {
+            throw unusable(failure);
+        }
+    }
+
+    @Override
+    public @Nullable RecoveredCopy copy(String operation) throws BackupException {
+        try {
+            return directory(operation).ready();
+        } catch (IOException failure) {
+            throw unusable(failure);
+        }
+    }
+
+    @Override
+    public boolean hasFiles(String operation) {
+        return Files.exists(directory(operation).root());
+    }
+
+    @Override
+    public void removeFiles(String operation) throws BackupException {
+        RestoreDirectory directory = directory(operation);
+        synchronized (FILES) {
+            if (!new InstanceProcesses(directory.copy()).killAll()) {
+                throw new BackupException(
+                        "Processes of the copy's server survive SIGKILL. Check whether a disk is hung.");
+            }
+            try {
+                directory.remove();
+            } catch (IOException failure) {
+                throw unusable(failure);
+            }
+        }
+    }
+
+    @Override
+    public void prepareShutdown() throws BackupException, InterruptedException {
+        wal.prepareShutdown();
+    }
+
+    @Override
+    public boolean isStopped() {
+        return isStopped(context.snapshot());
+    }
+
+    private boolean isStopped(@Nullable Snapshot snapshot) {
+        return snapshot != null
+                && snapshot.decision().rule() == RuleId.RESTORE_WAITS
+                && snapshot.postgres().isDown()
+                && !(snapshot.postgres().task() instanceof ServerTask.Running)
+                && context.server().processes().find().isEmpty();
+    }
+
+    @Override
+    public @Nullable WalEnd walEnd() throws BackupException, InterruptedException {
+        try {
+            return wal.end();
+        } catch (IOException failure) {
+            throw unusable(failure);
+        }
+    }
+
+    @Override
+    public void archive(WalEnd end) throws BackupException, InterruptedException {
+        wal.archive(end);
+    }
+
+    @Override
+    public boolean isRestorable(WalEnd end) throws BackupException, InterruptedException {
+        return wal.isRestorable(end);
+    }
+
+    /// The mark keeps the HA loop from starting a half-replaced directory, also after a reboot and
+    /// while etcd is unreachable.
+    @Override
+    public void install(String operation) throws BackupException, InterruptedException {
+        RestoreDirectory directory = directory(operation);
+        StateDirectory state = new StateDirectory(context.stateDirectory());
+        synchronized (FILES) {
+            try {
+                if (directory.ready() != null) {
+                    directory.beginInstall();
+                    state.mark(StateDirectory.Mark.RESTORE);
+                    awaitMarkObserved();
+                    directory.install();
+                }
+                if (directory.isInstalled()) {
+                    state.unmark(StateDirectory.Mark.RESTORE);
+                }
+                directory.remove();
+            } catch (IOException failure) {
+                throw unusable(failure);
+            }
+        }
+    }
+
+    /// A start that began before the mark was written has ended when the HA loop reports the mark
+    /// and a stopped server.
+    private void awaitMarkObserved() throws BackupException, InterruptedException {
+        Monotonic deadline = context.clock().now().plus(STOP_TIMEOUT);
+        while (context.clock().now().isBefore(deadline)) {
+            Snapshot snapshot = context.snapshot();
+            if (snapshot != null
+                    && snapshot.postgres().directory().equals(DataDirectory.Interrupted.RESTORE)
+                    && isStopped(snapshot)) {
+                return;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        throw new BackupException(
+                "The server of %s has not stopped, or its agent cannot reach etcd."
+                        .formatted(name()));
+    }
+
+    @Override
+    public void event(EventKind kind, String text, String actor) {
+        services.event(kind, text, actor);
+    }
+
+    Path data() {
+        return context.server().settings().dataDirectory();
+    }
+
+    private RestoreDirectory directory(String operation) {
+        return new RestoreDirectory(data(), operation);
+    }
+
+    private BackupException unusable(IOException failure) {
+        return new BackupException(
+                "A file operation on %s has failed: %s".formatted(name(), failure));
+    }
+}

@@ -1,0 +1,123 @@
+package io.tamada.features.backup.inplace;
+
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.RestoreBarrier;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.member.RejoinNote;
+import io.tamada.core.member.RejoinStep;
+import io.tamada.core.wal.Timeline;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.settings.BackupSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Decides from the state in etcd whether and where a cluster can be restored in place.
+public final class InPlaceRules {
+
+    private InPlaceRules() {}
+
+    /// Returns why no member can restore the cluster now, or null if there is no such reason.
+    static @Nullable String obstacle(ClusterView view) {
+        ClusterConfig config = view.config();
+        if (config == null || BackupSettings.of(config).repository() == null) {
+            return LocalRepository.NOT_CONFIGURED;
+        } else if (config.standbyCluster()) {
+            return "A standby cluster cannot be restored in place, because it follows another cluster.";
+        } else if (config.pause()) {
+            return "The cluster is paused. Run tamada resume before you restore it.";
+        }
+        return view.members().stream()
+                .filter(member -> !member.isTamada())
+                .map(
+                        member ->
+                                "%s runs Patroni, which could promote the data that the restore discards. Replace it with Tamada first."
+                                        .formatted(member.name()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the member that restores the backup, or null if there is none.
+    public static @Nullable Member restoringMember(ClusterView view) {
+        if (isStranded(view)) {
+            return view.members().stream()
+                    .filter(member -> member.role() == MemberRole.REPLICA)
+                    .filter(member -> !member.tags().neverLeads())
+                    .findFirst()
+                    .orElse(null);
+        }
+        return primary(view);
+    }
+
+    /// Whether the cluster has lost the only member with the data of an earlier restore. No other
+    /// member can be elected then, and repeating the restore is the way to get a primary.
+    static boolean isStranded(ClusterView view) {
+        RestoreBarrier barrier = view.restore();
+        return view.leader() == null
+                && barrier.minimumTimeline().isAfter(Timeline.FIRST)
+                && view.members().stream()
+                        .allMatch(it -> it.timeline() == null || barrier.excludes(it.timeline()));
+    }
+
+    /// Returns the leader if its server is running as a primary.
+    static @Nullable Member primary(ClusterView view) {
+        Member leader = view.leaderMember();
+        return leader != null
+                        && leader.state() == MemberState.RUNNING
+                        && leader.role() == MemberRole.PRIMARY
+                ? leader
+                : null;
+    }
+
+    /// Returns a timeline whose number no member and no file in the archive has used or claimed.
+    static Timeline unusedTimeline(ClusterView view, Catalog catalog) {
+        List<Integer> used = new ArrayList<>(catalog.histories().keySet());
+        used.add(catalog.newestTimeline());
+        used.add(number(view.claimedTimeline()));
+        used.add(view.history().current().id());
+        used.add(view.restore().minimumTimeline().id());
+        view.members().forEach(member -> used.add(number(member.timeline())));
+        return new Timeline(Collections.max(used) + 1);
+    }
+
+    private static int number(@Nullable Timeline timeline) {
+        return timeline == null ? 0 : timeline.id();
+    }
+
+    /// Returns the names of the members whose servers have not stopped.
+    static List<String> running(ClusterView view) {
+        Set<MemberState> down =
+                Set.of(MemberState.STOPPED, MemberState.CRASHED, MemberState.START_FAILED);
+        return names(view, member -> !down.contains(member.state()));
+    }
+
+    /// Returns the names of the standbys that are expected to stream the restored timeline, but do
+    /// not yet. A member that is never promoted may delay its replay on purpose.
+    static List<String> rejoining(ClusterView view) {
+        return names(
+                view,
+                member ->
+                        !member.equals(view.leaderMember())
+                                && !member.tags().neverLeads()
+                                && !member.tags().noStream()
+                                && !hasGivenUp(member)
+                                && (!member.isStreaming()
+                                        || view.restore().excludes(member.timeline())));
+    }
+
+    static boolean hasGivenUp(Member member) {
+        RejoinNote rejoin = member.rejoin();
+        return rejoin != null && rejoin.step() == RejoinStep.STOPPED;
+    }
+
+    static List<String> names(ClusterView view, Predicate<Member> condition) {
+        return view.members().stream().filter(condition).map(it -> it.name().value()).toList();
+    }
+}

@@ -1,0 +1,158 @@
+package io.tamada.features.backup.inplace;
+
+import io.tamada.core.postgres.ControlData;
+import io.tamada.core.postgres.ControlState;
+import io.tamada.core.time.Monotonic;
+import io.tamada.core.wal.Lsn;
+import io.tamada.features.backup.catalog.Catalog;
+import io.tamada.features.backup.catalog.RestorePlanner;
+import io.tamada.features.backup.catalog.RestoreTarget;
+import io.tamada.features.backup.catalog.WalMarker;
+import io.tamada.features.backup.catalog.WalSegment;
+import io.tamada.features.backup.member.BackupServices;
+import io.tamada.features.backup.member.WalMarkers;
+import io.tamada.features.backup.repository.BackupException;
+import io.tamada.postgres.files.ControlFile;
+import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Makes sure that the archive has the WAL of the primary that a restore replaces.
+///
+/// A primary that archives closes its current segment at a clean shutdown, and writes only the
+/// shutdown checkpoint to the next one. That next segment is not archived: it contains no commit,
+/// and the primary continues it if the restore is undone.
+final class PresentWal {
+
+    private static final Duration SQL_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration ARCHIVE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final String MARKER = "tamada-restore";
+
+    /// The size of `XLogLongPageHeaderData`, after which the first record of a segment begins.
+    private static final int SEGMENT_HEADER_BYTES = 40;
+
+    /// The offsets of `xlp_seg_size` and of the first record's `xl_prev` in a segment.
+    private static final int SEGMENT_SIZE_OFFSET = 32;
+
+    private static final int PREVIOUS_RECORD_OFFSET = SEGMENT_HEADER_BYTES + 8;
+
+    private final BackupServices services;
+
+    PresentWal(BackupServices services) {
+        this.services = services;
+    }
+
+    /// Writes a marker, and waits until the state at that marker can be restored.
+    WalMarker archiveUpToNow() throws BackupException, InterruptedException {
+        WalMarker marker = mark();
+        Monotonic deadline = services.context().clock().now().plus(ARCHIVE_TIMEOUT);
+        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        while (!catalog.archive().contains(marker.segment())) {
+            if (services.context().clock().now().isAtOrAfter(deadline)) {
+                throw new BackupException(
+                        "The primary has not archived the WAL segment %s within %d s. Run tamada backup status."
+                                .formatted(marker.segment(), ARCHIVE_TIMEOUT.toSeconds()));
+            }
+            Thread.sleep(POLL_INTERVAL);
+            catalog = services.catalogs().require(Duration.ZERO);
+        }
+        if (!reaches(
+                catalog, marker.segment().timeline(), new Lsn(marker.position().value() - 1))) {
+            throw new BackupException(
+                    "The present state could not be restored again, because the archive has a gap after the latest backup. Run tamada backup create first.");
+        }
+        return marker;
+    }
+
+    /// A recovery to a time ends only at a later commit. The last marker makes the time just before
+    /// the shutdown a valid target.
+    void prepareShutdown() throws BackupException, InterruptedException {
+        try (Connection connection = services.connect(SQL_TIMEOUT);
+                Statement statement = connection.createStatement()) {
+            statement.execute("CHECKPOINT");
+        } catch (SQLException failure) {
+            throw new BackupException(
+                    "The primary cannot write a checkpoint: " + failure.getMessage());
+        }
+        var _ = archiveUpToNow();
+        var _ = mark();
+    }
+
+    private WalMarker mark() throws BackupException {
+        try (Connection connection = services.connect(SQL_TIMEOUT)) {
+            return WalMarkers.write(connection, MARKER);
+        } catch (SQLException failure) {
+            throw new BackupException("The primary cannot be queried: " + failure.getMessage());
+        }
+    }
+
+    /// Returns null unless the primary has closed its last segment and was shut down cleanly.
+    RestoreSite.@Nullable WalEnd end() throws IOException, InterruptedException {
+        if (!(new ControlFile(settings()).read()
+                        instanceof ControlFile.Parsed(ControlData control, _, String segment))
+                || segment == null
+                || control.state() != ControlState.SHUT_DOWN) {
+            return null;
+        }
+        ByteBuffer start;
+        try (InputStream in = Files.newInputStream(wal().resolve(segment))) {
+            start =
+                    ByteBuffer.wrap(in.readNBytes(PREVIOUS_RECORD_OFFSET + Long.BYTES))
+                            .order(ByteOrder.nativeOrder());
+        }
+        return control.checkpoint().value() % start.getInt(SEGMENT_SIZE_OFFSET)
+                        == SEGMENT_HEADER_BYTES
+                ? new RestoreSite.WalEnd(
+                        control.timeline().id(), new Lsn(start.getLong(PREVIOUS_RECORD_OFFSET)))
+                : null;
+    }
+
+    /// Archives the last segments, which the shutdown may not have waited for.
+    void archive(RestoreSite.WalEnd end) throws BackupException, InterruptedException {
+        Catalog catalog = services.catalogs().require(Duration.ZERO);
+        long size = catalog.segmentSize();
+        long last = WalSegment.containing(end.timeline(), end.lastRecord(), size).number();
+        for (long number = last; number >= 0; number--) {
+            WalSegment segment = new WalSegment(end.timeline(), number, size);
+            Path file = wal().resolve(segment.toString());
+            if (!Files.exists(file) || reaches(catalog, end.timeline(), segment.start())) {
+                break;
+            }
+            var _ = services.pgBackRest().run(ARCHIVE_TIMEOUT, "archive-push", file.toString());
+        }
+        if (!isRestorable(end)) {
+            throw new BackupException(
+                    "The archive lacks some of the WAL before %s, so the present state could not be restored again."
+                            .formatted(end.lastRecord()));
+        }
+    }
+
+    boolean isRestorable(RestoreSite.WalEnd end) throws BackupException, InterruptedException {
+        return reaches(
+                services.catalogs().require(Duration.ZERO), end.timeline(), end.lastRecord());
+    }
+
+    private static boolean reaches(Catalog catalog, int timeline, Lsn position) {
+        return RestorePlanner.plan(
+                        catalog, new RestoreTarget.AtLsn(position), timeline, timeline, null)
+                instanceof RestorePlanner.RestoreChoice.Reachable;
+    }
+
+    private InstanceSettings settings() {
+        return services.context().server().settings();
+    }
+
+    private Path wal() {
+        return settings().dataDirectory().resolve("pg_wal");
+    }
+}

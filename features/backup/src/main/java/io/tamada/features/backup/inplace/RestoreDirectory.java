@@ -1,0 +1,215 @@
+package io.tamada.features.backup.inplace;
+
+import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
+import io.tamada.platform.files.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The directory in which one operation prepares its copy, and from which it installs the copy.
+///
+/// It is inside the data directory, because only there is it certain to be on the same file system.
+/// pgBackRest and pg_basebackup skip every name that begins with `pgsql_tmp`, and pg_rewind skips
+/// such names below the top level.
+///
+/// Only PostgreSQL's own subdirectories are replaced. The member keeps its configuration files,
+/// certificates and logs, and nothing of the backup's configuration or of the recovery remains.
+record RestoreDirectory(Path data, String operation) {
+
+    private static final String PREFIX = "pgsql_tmp.restore-";
+    private static final String WAL = "pg_wal";
+
+    private static final List<String> REPLACED =
+            List.of(
+                    "base",
+                    "global",
+                    "pg_commit_ts",
+                    "pg_dynshmem",
+                    "pg_logical",
+                    "pg_multixact",
+                    "pg_notify",
+                    "pg_replslot",
+                    "pg_serial",
+                    "pg_snapshots",
+                    "pg_stat",
+                    "pg_subtrans",
+                    "pg_tblspc",
+                    "pg_twophase",
+                    "pg_xact");
+
+    /// Files that would make the server recover instead of starting as a primary.
+    private static final List<String> REMOVED =
+            List.of("standby.signal", "recovery.signal", "backup_label", "tablespace_map");
+
+    /// Returns the directories that operations have left in this data directory.
+    static List<RestoreDirectory> existing(Path data) throws IOException {
+        List<RestoreDirectory> found = new ArrayList<>();
+        if (Files.isDirectory(data)) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(data, PREFIX + "*")) {
+                for (Path entry : entries) {
+                    found.add(
+                            new RestoreDirectory(
+                                    data,
+                                    entry.getFileName().toString().substring(PREFIX.length())));
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Returns why the subdirectories of this data directory cannot be replaced, or null.
+    static @Nullable String obstacle(Path data) throws IOException {
+        if (!DurableFiles.isEmptyOrAbsent(data.resolve("pg_tblspc"))) {
+            // The replay of CREATE TABLESPACE in the copy would write to the files of the cluster.
+            return "A cluster with tablespaces cannot be restored in place. Use tamada setup --restore-from.";
+        }
+        for (String name : REPLACED) {
+            if (isElsewhere(data, name)) {
+                return "%s is a symbolic link or a mount point, so an in-place restore cannot replace it."
+                        .formatted(data.resolve(name));
+            }
+        }
+        return null;
+    }
+
+    private static boolean isElsewhere(Path data, String name) throws IOException {
+        Path entry = data.resolve(name);
+        return Files.isSymbolicLink(entry)
+                || (Files.exists(entry)
+                        && !Files.getFileStore(entry).equals(Files.getFileStore(data)));
+    }
+
+    Path root() {
+        return data.resolve(PREFIX + operation);
+    }
+
+    /// Returns the data directory of the copy.
+    Path copy() {
+        return root().resolve("pgsql_tmp.new");
+    }
+
+    private Path former() {
+        return root().resolve("pgsql_tmp.old");
+    }
+
+    private Path readyFile() {
+        return root().resolve("pgsql_tmp.ready");
+    }
+
+    private Path installedFile() {
+        return root().resolve("pgsql_tmp.installed");
+    }
+
+    void create() throws IOException {
+        Files.createDirectories(
+                copy(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        DurableFiles.syncDirectory(data);
+    }
+
+    void recordReady(RestoreSite.RecoveredCopy copy) throws IOException {
+        DurableFiles.replace(readyFile(), copy.timeline() + " " + copy.checkpoint() + "\n");
+    }
+
+    /// Returns null unless the copy is ready, and has not been installed completely.
+    RestoreSite.@Nullable RecoveredCopy ready() throws IOException {
+        String text = DurableFiles.readOrNull(readyFile());
+        if (text == null) {
+            return null;
+        }
+        String[] fields = text.strip().split(" ", 2);
+        return new RestoreSite.RecoveredCopy(
+                new Timeline(Integer.parseInt(fields[0])), Lsn.parse(fields[1]));
+    }
+
+    boolean isInstalled() {
+        return Files.exists(installedFile());
+    }
+
+    /// Whether the data directory may contain parts of both the former data and the copy.
+    boolean isPartlyInstalled() {
+        return Files.exists(former()) && Files.exists(readyFile());
+    }
+
+    /// Records that the data directory is about to be changed.
+    void beginInstall() throws IOException {
+        Files.createDirectories(former());
+        DurableFiles.syncDirectory(root());
+    }
+
+    /// Moves a ready copy into the data directory. After a crash at any point, another call
+    /// completes the work. No server may run on either directory.
+    void install() throws IOException {
+        beginInstall();
+        for (String name : REPLACED) {
+            replace(name);
+        }
+        if (isElsewhere(data, WAL)) {
+            copyWal();
+        } else {
+            replace(WAL);
+        }
+        for (String name : REMOVED) {
+            DurableFiles.remove(data.resolve(name));
+        }
+        Files.move(readyFile(), installedFile(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncDirectory(root());
+    }
+
+    private void replace(String name) throws IOException {
+        if (Files.exists(copy().resolve(name))) {
+            if (Files.exists(data.resolve(name))) {
+                move(name, data, former());
+            }
+            move(name, copy(), data);
+        }
+    }
+
+    private static void move(String name, Path from, Path to) throws IOException {
+        Files.move(from.resolve(name), to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncDirectory(to);
+        DurableFiles.syncDirectory(from);
+    }
+
+    /// Fills a `pg_wal` that is on a disk of its own.
+    private void copyWal() throws IOException {
+        Path source = copy().resolve(WAL);
+        Path target = data.resolve(WAL).toRealPath();
+        DurableFiles.deleteContents(target);
+        List<Path> entries;
+        try (Stream<Path> walk = Files.walk(source)) {
+            entries = walk.skip(1).map(source::relativize).toList();
+        }
+        for (Path entry : entries) {
+            Files.copy(
+                    source.resolve(entry),
+                    target.resolve(entry),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        for (Path entry : entries) {
+            try (FileChannel file = FileChannel.open(target.resolve(entry))) {
+                file.force(true);
+            }
+        }
+        DurableFiles.syncDirectory(target);
+    }
+
+    /// Removes the copy, or the data that it has replaced.
+    void remove() throws IOException {
+        if (Files.exists(root())) {
+            // A partly removed copy must not look ready.
+            DurableFiles.remove(readyFile());
+            DurableFiles.remove(installedFile());
+            DurableFiles.deleteTree(root());
+        }
+    }
+}

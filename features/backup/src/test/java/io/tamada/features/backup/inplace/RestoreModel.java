@@ -1,0 +1,322 @@
+package io.tamada.features.backup.inplace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micronaut.http.annotation.Header;
+import io.tamada.core.cluster.ClusterConfig;
+import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.cluster.EventKind;
+import io.tamada.core.cluster.LeaderKey;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.member.Member;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.member.MemberRole;
+import io.tamada.core.member.MemberState;
+import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
+import io.tamada.core.wal.TimelineHistory;
+import io.tamada.dcs.ClusterKeys;
+import io.tamada.dcs.RestoreBarrierStore;
+import io.tamada.dcs.codec.ClusterConfigCodec;
+import io.tamada.dcs.codec.ClusterViewCodec;
+import io.tamada.dcs.kv.Bytes;
+import io.tamada.dcs.kv.EtcdKv;
+import io.tamada.dcs.kv.KeyRange;
+import io.tamada.dcs.kv.KvResult;
+import io.tamada.dcs.kv.Txn;
+import io.tamada.features.backup.catalog.CatalogSketch;
+import io.tamada.features.backup.repository.BackupException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster of `db1` and `db2` in memory, with simplified HA loops. It fails the test if data is
+/// replaced while the server runs, or before every commit is archived.
+final class RestoreModel implements EtcdKv {
+
+    static final ClusterConfig CONFIG = config("");
+
+    private static final ClusterKeys KEYS = new ClusterKeys("service", "main");
+
+    final ModelNode db1 = new ModelNode("db1");
+    final ModelNode db2 = new ModelNode("db2");
+    final List<EventKind> events = new ArrayList<>();
+    ClusterConfig config = CONFIG;
+    boolean isBackupDamaged;
+    boolean isArchiveFailing;
+
+    private final Map<String, KeyValue> keys = new HashMap<>();
+    private long revision;
+    private int clusterTimeline = 1;
+    private int commits;
+    private int archivedCommits;
+
+    RestoreModel() {
+        put("initialize", "7450000000000000001");
+        put("sync", "{\"leader\":\"db1\",\"sync_standby\":\"db2\"}");
+        put("leader", "db1");
+        db1.isPrimary = true;
+        runLoops();
+    }
+
+    static ClusterConfig config(String fields) {
+        String json =
+                "{%s\"tamada\":{\"backup\":{\"repository\":\"/mnt/backup\"}}}".formatted(fields);
+        return Objects.requireNonNull(ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {}));
+    }
+
+    List<ModelNode> running() {
+        return Stream.of(db1, db2).filter(node -> node.isUp).toList();
+    }
+
+    /// Runs one cycle of each HA loop. A running primary commits a transaction.
+    void runLoops() {
+        for (ModelNode node : running()) {
+            ClusterView view = view();
+            boolean isExcluded = view.restore().excludes(new Timeline(node.timeline));
+            boolean isPending = view.restore().excludes(new Timeline(clusterTimeline));
+            node.isHeld = view.restore().stoppedBy() != null || (isPending && isExcluded);
+            LeaderKey leader = view.leader();
+            if (node.isHeld) {
+                node.isClean |= node.isRunning;
+                node.isRunning = false;
+                continue;
+            } else if (leader == null && !isExcluded) {
+                Timeline claimed = view.claimedTimeline();
+                node.timeline = Math.max(node.timeline, claimed == null ? 1 : claimed.id()) + 1;
+                put("timeline", Integer.toString(node.timeline));
+                put("leader", node.name);
+            }
+            node.isRunning = true;
+            node.isClean = false;
+            leader = view().leader();
+            node.isPrimary = leader != null && leader.name().value().equals(node.name);
+            if (node.isPrimary) {
+                clusterTimeline = node.timeline;
+                commits++;
+            } else if (leader != null) {
+                node.timeline = clusterTimeline;
+                node.hasRestoredData = (node == db1 ? db2 : db1).hasRestoredData;
+            }
+        }
+    }
+
+    /// Kills the agent and the server of `db1`.
+    ///
+    /// @param staysAway whether its lease expires.
+    void killLeader(boolean staysAway) {
+        db1.isRunning = false;
+        db1.isHeld = false;
+        db1.isUp = !staysAway;
+        if (staysAway) {
+            keys.remove("leader");
+        }
+    }
+
+    ClusterView view() {
+        List<TimelineHistory.Entry> history = new ArrayList<>();
+        for (int id = 1; id < clusterTimeline; id++) {
+            history.add(new TimelineHistory.Entry(new Timeline(id), Lsn.ZERO, "", null, null));
+        }
+        return new ClusterViewCodec(_ -> {})
+                .decode(revision, keys)
+                .withConfig(config)
+                .withHistory(new TimelineHistory(history))
+                .withMembers(running().stream().map(ModelNode::member).toList());
+    }
+
+    void put(String name, String value) {
+        KeyValue before = keys.get(name);
+        revision++;
+        keys.put(
+                name,
+                new KeyValue(
+                        Bytes.utf8(name),
+                        Bytes.utf8(value),
+                        before == null ? revision : before.createRevision(),
+                        revision,
+                        0));
+    }
+
+    @Override
+    public KvResult<TxnResult> txn(Txn txn, Duration timeout) {
+        boolean holds = txn.compares().stream().allMatch(this::holds);
+        for (Txn.Op change : holds ? txn.then() : txn.otherwise()) {
+            if (change instanceof Txn.Op.Put write) {
+                put(name(write.key()), write.value().text());
+            } else {
+                keys.remove(name(((Txn.Op.Delete) change).key()));
+            }
+        }
+        return new KvResult.Answered<>(
+                new TxnResult(new Header(1, 1, revision, 1), holds, List.of()));
+    }
+
+    @Override
+    public KvResult<RangeResult> range(KeyRange range, Duration timeout) {
+        throw new UnsupportedOperationException("The steps read the view.");
+    }
+
+    @Override
+    public KvResult<GrantResult> leaseGrant(long ttlSeconds, Duration timeout) {
+        throw new UnsupportedOperationException("The barrier has no lease.");
+    }
+
+    @Override
+    public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
+        throw new UnsupportedOperationException("The barrier has no lease.");
+    }
+
+    private boolean holds(Txn.Compare compare) {
+        KeyValue key = keys.get(name(compare.key()));
+        return switch (compare) {
+            case Txn.Compare.CreateRevisionIs is ->
+                    is.revision() == (key == null ? 0 : key.createRevision());
+            case Txn.Compare.ModRevisionIs is ->
+                    is.revision() == (key == null ? 0 : key.modRevision());
+            case Txn.Compare.ValueIs is -> key != null && key.value().equals(is.value());
+        };
+    }
+
+    private static String name(Bytes key) {
+        return key.text().substring(KEYS.prefix().text().length());
+    }
+
+    /// One member, and its access to the cluster.
+    final class ModelNode implements RestoreSite {
+
+        private final String name;
+        boolean isUp = true;
+        boolean isRunning;
+        boolean isPrimary;
+        boolean hasRestoredData;
+        private boolean isHeld;
+        private boolean isClean;
+        private int timeline = 1;
+        private @Nullable RecoveredCopy copy;
+        private boolean hasFiles;
+        private boolean mustArchive;
+
+        private ModelNode(String name) {
+            this.name = name;
+        }
+
+        private Member member() {
+            return Member.at(new MemberName(name), "http://" + name)
+                    .with()
+                    .identity(name)
+                    .state(isRunning ? MemberState.RUNNING : MemberState.STOPPED)
+                    .role(isRunning && isPrimary ? MemberRole.PRIMARY : MemberRole.REPLICA)
+                    .timeline(isRunning ? new Timeline(timeline) : null)
+                    .replicationState(
+                            isRunning && timeline == clusterTimeline ? Member.STREAMING : null)
+                    .build();
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public boolean wasPresent(String member) {
+            return view().member(member) != null;
+        }
+
+        @Override
+        public ClusterView view() {
+            return RestoreModel.this.view();
+        }
+
+        @Override
+        public RestoreBarrierStore barrier() {
+            return new RestoreBarrierStore(RestoreModel.this, KEYS);
+        }
+
+        @Override
+        public @Nullable String obstacle(ClusterView view) {
+            return null;
+        }
+
+        @Override
+        public void prepareCopy(String operation, InPlaceRestoreRequest request, boolean hasPrimary)
+                throws BackupException {
+            Timeline claimed = InPlaceRules.unusedTimeline(view(), new CatalogSketch().build());
+            InPlaceSteps.require(barrier().claimTimeline(view(), claimed));
+            hasFiles = true;
+            mustArchive = hasPrimary;
+            if (isBackupDamaged) {
+                throw new BackupException("The backup is damaged.");
+            }
+            copy = new RecoveredCopy(claimed, new Lsn(40));
+        }
+
+        @Override
+        public @Nullable RecoveredCopy copy(String operation) {
+            return copy;
+        }
+
+        @Override
+        public boolean hasFiles(String operation) {
+            return hasFiles;
+        }
+
+        @Override
+        public void removeFiles(String operation) {
+            hasFiles = false;
+            copy = null;
+        }
+
+        @Override
+        public void prepareShutdown() {
+            archivedCommits = commits;
+        }
+
+        @Override
+        public boolean isStopped() {
+            return isHeld && !isRunning;
+        }
+
+        @Override
+        public @Nullable WalEnd walEnd() {
+            return isClean && isPrimary ? new WalEnd(timeline, new Lsn(commits)) : null;
+        }
+
+        @Override
+        public void archive(WalEnd end) throws BackupException {
+            if (isArchiveFailing) {
+                throw new BackupException("The repository is unreachable.");
+            }
+            archivedCommits = commits;
+        }
+
+        @Override
+        public boolean isRestorable(WalEnd end) {
+            return !isArchiveFailing && archivedCommits >= end.lastRecord().value();
+        }
+
+        @Override
+        public void install(String operation) {
+            assertThat(isRunning).isFalse();
+            assertThat(!mustArchive || archivedCommits == commits)
+                    .as("all commits are archived")
+                    .isTrue();
+            timeline = Objects.requireNonNull(copy).timeline().id();
+            assertThat(view().restore().minimumTimeline().id()).isEqualTo(timeline);
+            assertThat(view().sync()).isEqualTo(SyncState.leaderOnly(new MemberName(name)));
+            assertThat(view().status().optime()).isEqualTo(new Lsn(40));
+            hasRestoredData = true;
+            removeFiles(operation);
+        }
+
+        @Override
+        public void event(EventKind kind, String text, String actor) {
+            events.add(kind);
+        }
+    }
+}
