@@ -77,9 +77,10 @@ class BackupTest {
         assertThat(backups.run("backup", "delete", expiring, "--force"))
                 .satisfies(it -> assertThat(it.code()).isEqualTo(1))
                 .satisfies(it -> assertThat(it.output()).contains("could not be restored without"));
-        backups.succeed("backup", "create", "--keep");
-        String kept = labels(backups).getLast();
+        backups.succeed("backup", "create", "--keep", "--no-wait");
+        // This command waits for the first backup, unless that has already finished.
         backups.succeed("backup", "create", "--full");
+        String kept = labels(backups).get(1);
         backups.succeed("edit-config", "--force", "-s", "tamada.backup.retention=1s");
 
         backups.succeed("backup", "create");

@@ -10,8 +10,10 @@ import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.dcs.grpc.EtcdConnection;
+import io.tamada.features.backup.create.BackupOperation;
 import io.tamada.features.backup.member.DynamicConfigEditor;
 import io.tamada.features.backup.member.LocalRepository;
+import io.tamada.features.backup.proof.ProofOperation;
 import io.tamada.features.backup.report.BackupOverview;
 import io.tamada.features.operations.command.NoWaitOption;
 import io.tamada.features.operations.command.OperationClient;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -95,11 +98,20 @@ record ClusterBackups(DcsSettings settings, String scope, ClusterView view, Cons
         return overview;
     }
 
+    /// Backups and proofs start by themselves, so a command waits for them instead of failing.
+    static void awaitRoutineWork(OperationClient client, NoWaitOption noWait)
+            throws CommandException {
+        if (noWait.waits()) {
+            client.awaitOthers(Set.of(BackupOperation.KIND, ProofOperation.KIND));
+        }
+    }
+
     /// Starts an operation and, unless `--no-wait` was given, shows its progress.
     void run(String kind, Object parameters, PlanResult plan, NoWaitOption noWait)
             throws CommandException {
         try (var client = new OperationClient(settings, scope, out)) {
             if (plan instanceof PlanResult.Planned planned) {
+                awaitRoutineWork(client, noWait);
                 client.run(kind, ApiJson.MAPPER.valueToTree(parameters), planned, noWait);
             } else {
                 var _ = client.present(plan);

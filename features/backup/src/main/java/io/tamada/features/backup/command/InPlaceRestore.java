@@ -77,6 +77,7 @@ final class InPlaceRestore {
                 throw new CommandException(
                         1, "That is not the name of the cluster. Nothing was changed.");
             }
+            ClusterBackups.awaitRoutineWork(client, noWait);
             client.run(
                     InPlaceRestoreOperation.KIND,
                     ApiJson.MAPPER.valueToTree(request),

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,18 @@ public final class OperationClient implements AutoCloseable {
                     "It continues if you interrupt this command. To stop it, run: tamada operation cancel %s\n"
                             .formatted(id));
             requireState(follow(id, null), OperationState.SUCCEEDED);
+        }
+    }
+
+    /// Waits until the active operations of these kinds have finished, whatever their result.
+    public void awaitOthers(Set<String> kinds) throws CommandException {
+        for (StoredOperation other : request(OperationStore::active)) {
+            if (kinds.contains(other.operation().kind())) {
+                out.accept(
+                        "Waiting for operation %s (%s). To end it now, run: tamada operation cancel %1$s\n"
+                                .formatted(other.id(), other.operation().kind()));
+                var _ = poll(other.id(), null, stored -> !stored.isActive());
+            }
         }
     }
 
