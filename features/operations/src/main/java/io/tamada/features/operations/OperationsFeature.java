@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.core.cluster.ClusterView;
+import io.tamada.core.loop.Snapshot;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.features.api.Feature;
@@ -73,6 +74,20 @@ public final class OperationsFeature implements Feature {
         connected = new Connected(store, dispatcher);
         context.onKeyChange(keys.activeOperations, dispatcher::wake);
         dispatcher.wake();
+    }
+
+    /// Looks at the operations again when a feature that was still starting has added its kinds.
+    @Override
+    public void observe(Snapshot snapshot) {
+        Connected now = connected;
+        if (now != null && hasGainedKinds()) {
+            now.dispatcher().wake();
+        }
+    }
+
+    private synchronized boolean hasGainedKinds() {
+        int before = kinds.size();
+        return pendingSources != null && !pendingSources.isEmpty() && kinds().size() > before;
     }
 
     /// A source has no kinds until its feature has started, so an empty result is not kept.

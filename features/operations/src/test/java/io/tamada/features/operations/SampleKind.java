@@ -9,6 +9,7 @@ import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
 import io.tamada.features.operations.model.PlanResult;
 import io.tamada.features.operations.model.StepAction;
+import io.tamada.features.operations.model.StepAction.ExecutionResult;
 import io.tamada.features.operations.model.StepCheck;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 
 /// A kind of operation whose steps each create one item, and remove it when they are undone.
 public final class SampleKind implements OperationKind {
@@ -35,6 +37,9 @@ public final class SampleKind implements OperationKind {
 
     /// Runs before and after each effect. It may throw or block.
     public volatile FeatureThreads.BackgroundTask aroundEffect = () -> {};
+
+    /// Whether an agent may work on a step now.
+    public volatile BooleanSupplier isEligible = () -> true;
 
     public static OperationStep step(String item) {
         return OperationStep.of("create", item, "Create " + item, STEP_TIMEOUT);
@@ -71,6 +76,11 @@ public final class SampleKind implements OperationKind {
 
         ItemAction(boolean creates) {
             this.creates = creates;
+        }
+
+        @Override
+        public boolean canRunHere(DurableOperation operation, OperationStep step) {
+            return isEligible.getAsBoolean();
         }
 
         @Override

@@ -143,7 +143,9 @@ public final class OperationDispatcher {
                 if (stored.runner() == null && !runners.containsKey(stored.id())) {
                     claim(stored);
                     // This agent may become the one that can run the step, without a notification.
-                    isUnclaimed |= stored.operation().mayRunOn(self);
+                    isUnclaimed |=
+                            kinds.apply(stored.operation().kind()) != null
+                                    && stored.operation().mayRunOn(self);
                 }
             }
             return isUnclaimed || !runners.isEmpty();

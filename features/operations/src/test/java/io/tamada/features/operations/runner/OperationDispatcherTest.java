@@ -102,6 +102,24 @@ class OperationDispatcherTest {
     }
 
     @Test
+    void anAgentThatBecomesEligibleTakesTheStepWithoutANotification() throws Exception {
+        CountDownLatch asked = new CountDownLatch(1);
+        kind.isEligible =
+                () -> {
+                    asked.countDown();
+                    return false;
+                };
+        store.start(SampleKind.operation("1", SampleKind.step("a")), Set.of("items"));
+        x.wake();
+        asked.await();
+        assertThat(kind.effects).isEmpty();
+
+        kind.isEligible = () -> true;
+
+        assertThat(finished.take()).isEqualTo(OperationState.SUCCEEDED);
+    }
+
+    @Test
     void anUnknownKindIsLeftAlone() throws Exception {
         store.start(SampleKind.operation("1", step("a")).withKind("later"), Set.of("items"));
         StoredOperation before = store.find("1");
