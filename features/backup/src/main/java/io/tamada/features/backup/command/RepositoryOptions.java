@@ -7,6 +7,7 @@ import io.tamada.features.backup.repository.Repository;
 import io.tamada.features.backup.repository.RepositorySecrets;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -42,6 +43,11 @@ public final class RepositoryOptions {
                     "CA certificate of the S3 server, at the same path on every node. Default: the system's certificates.")
     private @Nullable Path caFile;
 
+    /// Whether an option was given that only an S3 repository can use.
+    public boolean hasS3Options() {
+        return endpoint != null || uriStyle != null || caFile != null;
+    }
+
     /// Returns the repository at this location.
     ///
     /// @throws CommandException if an option is invalid.
@@ -59,7 +65,7 @@ public final class RepositoryOptions {
         if (repository.isS3()) {
             return repository;
         }
-        if (endpoint != null || uriStyle != null || caFile != null) {
+        if (hasS3Options()) {
             refuse(
                     "repository: found a directory, expected s3://BUCKET/PATH with the --s3 options");
         }
@@ -71,6 +77,17 @@ public final class RepositoryOptions {
     /// @param encrypted whether a passphrase is required.
     public static RepositorySecrets secrets(
             Repository repository, boolean encrypted, Prompter prompter) throws CommandException {
+        return secrets(
+                repository, encrypted, System.getenv(), Prompter.isTerminal() ? prompter : null);
+    }
+
+    /// @param prompter null if the command must not prompt.
+    public static RepositorySecrets secrets(
+            Repository repository,
+            boolean encrypted,
+            Map<String, String> environment,
+            @Nullable Prompter prompter)
+            throws CommandException {
         boolean isS3 = repository.isS3();
         var secrets =
                 new RepositorySecrets(
@@ -78,32 +95,39 @@ public final class RepositoryOptions {
                                 ? secret(
                                         RepositorySecrets.S3_KEY_VARIABLE,
                                         "S3 access key",
+                                        environment,
                                         prompter)
                                 : "",
                         isS3
                                 ? secret(
                                         RepositorySecrets.S3_SECRET_VARIABLE,
                                         "S3 secret key",
+                                        environment,
                                         prompter)
                                 : "",
-                        encrypted ? passphrase(prompter) : "");
+                        encrypted ? passphrase(environment, prompter) : "");
         refuse(secrets.problem(repository));
         return secrets;
     }
 
-    private static String passphrase(Prompter prompter) throws CommandException {
+    private static String passphrase(Map<String, String> environment, @Nullable Prompter prompter)
+            throws CommandException {
         String variable = RepositorySecrets.PASSPHRASE_VARIABLE;
-        String passphrase = secret(variable, "Passphrase of the repository", prompter);
-        if (!passphrase.equals(secret(variable, "Repeat the passphrase", prompter))) {
+        String passphrase = secret(variable, "Passphrase of the repository", environment, prompter);
+        if (!passphrase.equals(secret(variable, "Repeat the passphrase", environment, prompter))) {
             refuse("passphrase: found two different entries, expected the same one twice");
         }
         return passphrase;
     }
 
-    private static String secret(String variable, String question, Prompter prompter)
+    private static String secret(
+            String variable,
+            String question,
+            Map<String, String> environment,
+            @Nullable Prompter prompter)
             throws CommandException {
-        String value = System.getenv().getOrDefault(variable, "");
-        if (value.isEmpty() && Prompter.isTerminal()) {
+        String value = environment.getOrDefault(variable, "");
+        if (value.isEmpty() && prompter != null) {
             value = prompter.secret(question);
         }
         if (value.isEmpty()) {

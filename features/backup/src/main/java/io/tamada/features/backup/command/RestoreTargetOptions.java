@@ -16,7 +16,7 @@ public final class RestoreTargetOptions {
             names = "--at",
             paramLabel = "TARGET",
             description =
-                    "State to restore: a time such as \"2027-01-31 14:30\" (local, unless it has an offset), \"30m ago\", an LSN, the label of a backup, or latest. Default: latest, except with --in-place, which requires a target.")
+                    "State to restore: a time such as \"2027-01-31 14:30\" (local, unless it has an offset), \"30m ago\", an LSN, the label of a backup, or latest. Default: latest, but tamada restore --in-place requires a target.")
     private @Nullable String at;
 
     @Option(

@@ -1,4 +1,4 @@
-/// This package bootstraps a new cluster from a repository.
+/// This package restores and recovers the first data directory of a cluster on new machines.
 @NullMarked
 package io.tamada.features.backup.rebuild;
 
